@@ -51,7 +51,7 @@ function sentences({reason, subject, text, advice, values = {}}) {
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
     cause: term('cause', cause),
-    end: time(Number(endsMillis)),
+    endsMillis: time(Number(endsMillis)),
   };
   /** @param {string} family */
   const fill = family => term(family, reason).replace(/\{(\w+)\}/g, (_, name) => words[name] ?? '');

@@ -1,4 +1,3 @@
-// The sentences of each reason that the server gives for a problem. {name} is one of its values.
 export default {
   'severity.critical': 'critical',
   'severity.warning': 'warning',
@@ -30,15 +29,10 @@ export default {
   'problem.not-recorded': 'Gaps in the audit log',
   'problem.other': 'Other problem',
 
-  'text.mirror-cut': 'The mirror has no connection to {subject}: {cause}',
-  'advice.mirror-cut': 'Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers.',
-  'text.mirror-denied': '{subject} does not admit the mirror: {cause}',
-  'advice.mirror-denied': "Check registry.mirror.username and its password, and that user's permissions there.",
-  'text.mirror-unreadable': 'The mirror works, but its report cannot read the catalog of {subject}: {cause}',
-  'advice.mirror-unreadable':
-    "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
-  'text.mirror-differs': 'The two sides do not list {service} alike: {addresses}.',
-  'advice.mirror-differs': 'Open Mirror for the reason of each instance.',
+  // The rest is rendered from Reason.java by ConsoleTextsTest.
+  'text.no-majority':
+    '{subject} reaches fewer than {needed} of the {total} members, itself included. Persistent instances, settings and accounts cannot be changed.',
+  'advice.no-majority': 'Start the members that are down, or repair the network between them.',
   'text.loading': '{subject} is starting, and loading its state.',
   'advice.loading': 'Wait; if it lasts, read its log.',
   'text.forming': '{subject} is starting. To form the cluster it is waiting for {members}.',
@@ -51,18 +45,22 @@ export default {
   'advice.paused': 'Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector.',
   'text.loop-stuck': 'The event loop of {subject} is stuck.',
   'advice.loop-stuck': 'Save a thread dump and the log, then start the member again.',
-  'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',
-  'advice.status-set': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
-  'text.pushes-off': 'An operator has switched off pushes: consumers receive changes late.',
-  'advice.pushes-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
-  'text.checks-off': 'An operator has switched off health checks: dead instances stay healthy.',
-  'advice.checks-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
-  'text.no-majority':
-    '{subject} reaches fewer than {needed} of the {total} members, itself included. Persistent instances, settings and accounts cannot be changed.',
-  'advice.no-majority': 'Start the members that are down, or repair the network between them.',
-  'text.clock-behind': 'The clock of {subject} is {seconds} s behind that of another member.',
-  'advice.clock-behind': 'Compare the clocks of all members, and have NTP set them.',
-  'text.unreachable': '{subject} is unreachable. Its clients use the others.',
+  'text.cannot-write': 'Persistent instances, settings and accounts cannot be changed on {subject}: {cause}.',
+  'advice.cannot-write': 'Make room on the disk, or mend it.',
+  'text.disk-hangs': 'The disk of {subject} does not answer. Writes may not be stored.',
+  'advice.disk-hangs': 'Look at the disk and at what it is mounted from; then start the member again.',
+  'text.superseded': 'Another cluster has taken the place of that of {subject}, so it sends its clients away.',
+  'advice.superseded': 'Stop it. With an empty data directory it can join the other cluster.',
+  'text.behind-leader':
+    '{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts and persistent instances may be {seconds} s old.',
+  'advice.behind-leader': 'Look at its disk, its log, and the way from the leader to its Raft port.',
+  'text.no-leader':
+    '{subject} reaches no leader. Its configuration, accounts and persistent instances may be {seconds} s old.',
+  'advice.no-leader': 'Bring back a majority of the members, and the ways between their Raft ports.',
+  'text.other-cluster':
+    '{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get different data.',
+  'advice.other-cluster': 'Stop the one whose data is outdated. With an empty data directory it can join again.',
+  'text.unreachable': 'Member {subject} is unreachable. Its clients use the others.',
   'advice.unreachable': 'Start it again. If it will not come back, remove it from the cluster.',
   'text.no-report': '{subject} did not report its problems: {cause}.',
   'advice.no-report': 'Check that it is running and reachable.',
@@ -75,54 +73,18 @@ export default {
   'text.records-set-aside': '{subject} cannot receive the records of {count} clients and serves their old instances.',
   'advice.records-set-aside':
     'Upgrade it, if it is older than the others; the log of the reporting member names the clients.',
-  'text.behind-leader':
-    '{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts and persistent instances may be {seconds} s old.',
-  'advice.behind-leader': 'Look at its disk, its log, and the way from the leader to its Raft port.',
-  'text.superseded': 'Another cluster has taken the place of that of {subject}, so it sends its clients away.',
-  'advice.superseded': 'Stop it. With an empty data directory it can join the other cluster.',
-  'text.other-cluster':
-    '{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get different data.',
-  'advice.other-cluster': 'Stop the one whose data is outdated. With an empty data directory it can join again.',
-  'text.no-leader':
-    '{subject} reaches no leader. Its configuration, accounts and persistent instances may be {seconds} s old.',
-  'advice.no-leader': 'Bring back a majority of the members, and the ways between their Raft ports.',
+  'text.clock-behind': 'The clock of {subject} is {seconds} s behind that of another member.',
+  'advice.clock-behind': 'Compare the clocks of all members, and have NTP set them.',
+  'text.certificate-ends': 'The certificate of {subject} ends at {endsMillis}.',
+  'advice.certificate-ends': 'Replace its files. They are read again by themselves.',
+  'text.certificate-ended': 'The certificate of {subject} ended at {endsMillis}.',
+  'advice.certificate-ended': 'Replace its files. They are read again by themselves.',
+  'text.certificate-unusable': '{subject} cannot use its new certificate, and keeps the old one until {endsMillis}.',
+  'advice.certificate-unusable': 'Its log shows what is wrong with the files.',
   'text.backup-late': 'The scheduled backups of {subject} are not up to date: {cause}.',
   'advice.backup-late': 'Look at registry.backup.directory and its disk. The member retries every minute.',
   'text.backups-held': '{count} scheduled backups hold data that {subject} has lost, so they are not deleted.',
   'advice.backups-held': 'Restore the latest of them. If the loss is intended, delete them; the log names the files.',
-  'text.cannot-write': 'Persistent instances, settings and accounts cannot be changed on {subject}: {cause}.',
-  'advice.cannot-write': 'Make room on the disk, or mend it.',
-  'text.disk-hangs': 'The disk of {subject} does not answer. Writes may not be stored.',
-  'advice.disk-hangs': 'Look at the disk and at what it is mounted from; then start the member again.',
-  'text.certificate-ends': 'The certificate of {subject} ends at {end}.',
-  'advice.certificate-ends': 'Replace its files. They are read again by themselves.',
-  'text.certificate-ended': 'The certificate of {subject} ended at {end}.',
-  'advice.certificate-ended': 'Replace its files. They are read again by themselves.',
-  'text.certificate-unusable': '{subject} cannot use its new certificate, and keeps the old one until {end}.',
-  'advice.certificate-unusable': 'Its log shows what is wrong with the files.',
-  'text.internal-errors': '{subject} recovered from internal errors: {count}.',
-  'advice.internal-errors': 'Report them: its log has each with its cause.',
-  'text.audit-gaps': 'Events missing in the audit log of {subject}: {count}.',
-  'advice.audit-gaps': 'Look at the disk: it is full, or too slow.',
-  'text.loss-held':
-    '{service} lost {count} of {total} instances at once. Consumers still get them, for {seconds} s at most.',
-  'advice.loss-held':
-    'Find out whether they have died, or cannot reach the registry. If they are gone, open the service and let them go.',
-  'text.heartbeats-missed': '{count} of {total} in {service}: {addresses}.',
-  'advice.heartbeats-missed':
-    'Heartbeats timed out, or the client registered as unhealthy. Check that they are running and can reach the registry.',
-  'text.checks-fail': '{count} of {total} in {service}: {addresses}.',
-  'advice.checks-fail':
-    'Health checks fail, or an operator marked them unhealthy. Check that they are running and that the registry can reach them.',
-  'text.subscriber-behind':
-    '{subject} does not acknowledge changes of {service}, and may still call instances that have gone. Services affected: {count}.',
-  'advice.subscriber-behind': 'Check whether the application hangs, or is short of memory or CPU.',
-  'text.list-too-large':
-    'The list of {service} needs {bytes} bytes, but {subscriber} receives at most {limit}. Consumers that get no changes: {count}.',
-  'advice.list-too-large': 'Register fewer instances or less metadata, or raise {settings}.',
-  'text.denied': '{count} from {subject}. The last: {action} ({cause}).',
-  'advice.denied':
-    "As an administrator, find the user under Access. Then correct the application's credentials, or grant the missing permission.",
   'text.http-connections': '{member} closes HTTP connections to stay within its limits. Cases so far: {count}.',
   'advice.http-connections': 'Add members, or raise the heap or registry.limits.http-connections.',
   'text.http-deadline': '{member} drops HTTP requests that do not arrive in time. Cases so far: {count}.',
@@ -142,6 +104,44 @@ export default {
   'advice.grpc-buffers': 'Look for clients that begin calls and do not finish them.',
   'text.check-resolver': '{member} checks health late, because DNS takes more than a second. Cases so far: {count}.',
   'advice.check-resolver': 'Look at the name server, or register these instances by IP address.',
+  'text.loss-held':
+    '{count} of {total} instances of {service} were lost at once. Consumers are still shown them, for {seconds} s at most.',
+  'advice.loss-held':
+    'Find out whether they have died, or cannot reach the registry. If they are gone, open the service and let them go.',
+  'text.heartbeats-missed': '{count} of {total} in {service}: {addresses}.',
+  'advice.heartbeats-missed':
+    'Heartbeats timed out, or the client registered as unhealthy. Check that they are running and can reach the registry.',
+  'text.checks-fail': '{count} of {total} in {service}: {addresses}.',
+  'advice.checks-fail':
+    'Health checks fail, or an operator marked them unhealthy. Check that they are running and that the registry can reach them.',
+  'text.subscriber-behind':
+    '{subject} does not acknowledge changes of {service}, and may still call instances that have gone. Services affected: {count}.',
+  'advice.subscriber-behind': 'Check whether the application hangs, or is short of memory or CPU.',
+  'text.list-too-large':
+    'The list of {service} needs {bytes} bytes, but {subscriber} receives at most {limit}. Consumers that get no changes: {count}.',
+  'advice.list-too-large': 'Register fewer instances or less metadata, or raise {settings}.',
+  'text.mirror-cut': 'The mirror has no connection to {subject}: {cause}',
+  'advice.mirror-cut': 'Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers.',
+  'text.mirror-denied': '{subject} does not admit the mirror: {cause}',
+  'advice.mirror-denied': "Check registry.mirror.username and its password, and that user's permissions there.",
+  'text.mirror-unreadable': 'The mirror works, but its report cannot read the catalog of {subject}: {cause}',
+  'advice.mirror-unreadable':
+    "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
+  'text.mirror-differs': 'The two sides do not list {service} alike: {addresses}.',
+  'advice.mirror-differs': 'Open Mirror for the reason of each instance.',
   'text.dns-clash': '{count} services have the DNS name {subject}, which answers with the first of them: {services}.',
   'advice.dns-clash': 'Rename all but one. DNS names ignore case and punctuation.',
+  'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',
+  'advice.status-set': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.pushes-off': 'An operator has switched off pushes: consumers receive changes late.',
+  'advice.pushes-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.checks-off': 'An operator has switched off health checks: dead instances stay healthy.',
+  'advice.checks-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.denied': '{count} from {subject}. The last: {action} ({cause}).',
+  'advice.denied':
+    "As an administrator, find the user under Access. Then correct the application's credentials, or grant the missing permission.",
+  'text.internal-errors': '{subject} recovered from internal errors: {count}.',
+  'advice.internal-errors': 'Report them: its log has each with its cause.',
+  'text.audit-gaps': 'Events missing in the audit log of {subject}: {count}.',
+  'advice.audit-gaps': 'Look at the disk: it is full, or too slow.',
 };

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.core.member.Reason;
 import io.registry.server.diagnostics.Shortages.Resource;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.grpc.GrpcCounters;
@@ -16,6 +17,7 @@ import io.registry.server.settings.HeapShares;
 import io.registry.server.settings.RegistryProperties;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -39,8 +41,6 @@ final class NodeCapacity {
 
     private static final List<String> DIAGNOSIS_PATHS =
             List.of("/actuator/prometheus", "/v3/admin/core/state/problems");
-
-    private static final String MORE_HTTP = "Add members, or raise the heap or registry.limits.http-connections.";
 
     final HttpLimits httpLimits;
     final HttpCapacity http;
@@ -76,48 +76,20 @@ final class NodeCapacity {
     private List<Resource> resources(HttpCounters counters, GrpcConfig.Limits grpcLimits, GrpcCounters grpc) {
         return List.of(
                 new Resource(
-                        "http-connections",
+                        Reason.HTTP_CONNECTIONS,
                         counters.connections::sum,
-                        "HTTP connections are closed to stay within " + httpLimits.connections() + " connections and "
-                                + (httpLimits.bytes() >> 20) + " MB of buffers.",
-                        MORE_HTTP),
+                        Map.of("connections", httpLimits.connections(), "megabytes", httpLimits.bytes() >> 20)),
+                new Resource(Reason.HTTP_DEADLINE, counters.deadlines::sum),
+                new Resource(Reason.HTTP_THREADS, counters.threads::sum),
+                new Resource(Reason.HTTP_BUFFERS, counters.buffers::sum),
+                new Resource(Reason.LONG_POLLS, counters.polls::sum),
+                new Resource(Reason.CHANGE_STREAMS, counters.streams::sum, Map.of("streams", httpLimits.streams())),
                 new Resource(
-                        "http-deadline",
-                        counters.deadlines::sum,
-                        "HTTP requests are dropped because they do not arrive in time.",
-                        "Look for a slow network, or for clients that begin requests and do not finish them."),
-                new Resource(
-                        "http-threads",
-                        counters.threads::sum,
-                        "HTTP requests wait for a thread.",
-                        "Look for other problems that slow down requests, or for clients that do not read responses."),
-                new Resource(
-                        "http-buffers",
-                        counters.buffers::sum,
-                        "Large HTTP requests or responses are rejected because too many are in flight.",
-                        "Raise the heap, or look for clients that send or read slowly."),
-                new Resource("long-polls", counters.polls::sum, "Configuration long polls are rejected.", MORE_HTTP),
-                new Resource(
-                        "change-streams",
-                        counters.streams::sum,
-                        "Change streams are rejected because " + httpLimits.streams() + " are open.",
-                        "Close consoles that nobody watches."),
-                new Resource(
-                        "grpc-connections",
+                        Reason.GRPC_CONNECTIONS,
                         events(grpc, "refused-connection", "refused-socket"),
-                        "gRPC connections are rejected; there is room for " + grpcLimits.total() + ", and for "
-                                + grpcLimits.pending() + " before their setup.",
-                        "Add members, or raise the heap or the limits registry.limits.connections*."),
-                new Resource(
-                        "grpc-buffers",
-                        events(grpc, "unfinished"),
-                        "gRPC calls are ended because too many messages are incomplete.",
-                        "Look for clients that begin calls and do not finish them."),
-                new Resource(
-                        "check-resolver",
-                        checkResolver::slowLookups,
-                        "Health checks are late because DNS takes more than a second for their host names.",
-                        "Look at the name server, or register these instances by IP address."));
+                        Map.of("total", grpcLimits.total(), "pending", grpcLimits.pending())),
+                new Resource(Reason.GRPC_BUFFERS, events(grpc, "unfinished")),
+                new Resource(Reason.CHECK_RESOLVER, checkResolver::slowLookups));
     }
 
     private static LongSupplier events(GrpcCounters grpc, String... names) {

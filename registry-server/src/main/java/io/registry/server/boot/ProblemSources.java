@@ -8,8 +8,7 @@ import io.registry.server.core.LocalState;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.ListProblems;
@@ -26,8 +25,8 @@ import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.storage.ScheduledBackups;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The sources of problems that a node watches. */
@@ -60,28 +59,12 @@ final class ProblemSources {
                 () -> loop.failures() + local.listenerFailures(),
                 clock,
                 ERRORS_SHOWN,
-                (count, since) -> new Problem(
-                                Kind.OWN_MISTAKES,
-                                Severity.WARNING,
-                                address,
-                                "The registry recovered from " + count + " internal errors.",
-                                "Report them: its log has each with its cause.",
-                                since)
-                        .because("internal-errors")
-                        .with("count", count));
+                count -> Reason.INTERNAL_ERRORS.warning(address, Map.of("count", count)));
         RisingCounter gaps = new RisingCounter(
                 audit::droppedCount,
                 clock,
                 ERRORS_SHOWN,
-                (count, since) -> new Problem(
-                                Kind.NOT_RECORDED,
-                                Severity.NOTICE,
-                                address,
-                                count + " events are missing in the audit log.",
-                                "Look at the disk: it is full, or too slow.",
-                                since)
-                        .because("audit-gaps")
-                        .with("count", count));
+                count -> Reason.AUDIT_GAPS.notice(address, Map.of("count", count)));
         List<ProblemSource> sources = List.of(
                 health,
                 refused,
@@ -98,50 +81,20 @@ final class ProblemSources {
         List<ProblemSource> blocking = List.of(found -> {
             String trouble = log.writeProblem();
             if (trouble != null) {
-                found.accept(new Problem(
-                                Kind.CHANGES_REFUSED,
-                                Severity.CRITICAL,
-                                address,
-                                "Persistent instances, settings and accounts cannot be changed here: " + trouble + ".",
-                                "Make room on the disk, or mend it.",
-                                0)
-                        .because("cannot-write")
-                        .with("cause", trouble));
+                found.accept(Reason.CANNOT_WRITE.critical(address, Map.of("cause", trouble)));
             }
             if (backups != null && backups.held() > 0) {
                 found.accept(heldBackups(address, backups.held()));
             }
             certificate(certificates, clock.wallMillis(), address).forEach(found);
         });
-        Problem hanging = new Problem(
-                        Kind.CHANGES_REFUSED,
-                        Severity.CRITICAL,
-                        address,
-                        "The disk of this member does not answer. Writes may not be stored.",
-                        "Look at the disk and at what it is mounted from; then start the member again.",
-                        0)
-                .because("disk-hangs");
-        Problem stuck = new Problem(
-                        Kind.NOT_SERVING,
-                        Severity.CRITICAL,
-                        address,
-                        "The event loop of this member is stuck.",
-                        "Save a thread dump and the log, then start the member again.",
-                        0)
-                .because("loop-stuck");
+        Problem hanging = Reason.DISK_HANGS.critical(address);
+        Problem stuck = Reason.LOOP_STUCK.critical(address);
         return new ProblemWatch(loop, clock, threads.disk(), sources, blocking, hanging, stuck);
     }
 
     private static Problem heldBackups(String address, int count) {
-        return new Problem(
-                        Kind.BACKUP,
-                        Severity.CRITICAL,
-                        address,
-                        count + " scheduled backups hold data that this member has lost, so they are not deleted.",
-                        "Restore the latest of them. If the loss is intended, delete them; the log names the files.",
-                        0)
-                .because("backups-held")
-                .with("count", count);
+        return Reason.BACKUPS_HELD.critical(address, Map.of("count", count));
     }
 
     private static List<Problem> certificate(TlsCertificates certificates, long nowMillis, String address) {
@@ -151,28 +104,14 @@ final class ProblemSources {
         }
         if (endsMillis - nowMillis < CERTIFICATE_ENDS.toMillis()) {
             boolean over = endsMillis <= nowMillis;
-            return List.of(new Problem(
-                            Kind.CERTIFICATE,
-                            over ? Severity.CRITICAL : Severity.WARNING,
-                            address,
-                            "The certificate of this server " + (over ? "ended" : "ends") + " at "
-                                    + Instant.ofEpochMilli(endsMillis) + ".",
-                            "Replace its files. They are read again by themselves.",
-                            0)
-                    .because(over ? "certificate-ended" : "certificate-ends")
-                    .with("endsMillis", endsMillis));
+            Map<String, Long> end = Map.of("endsMillis", endsMillis);
+            return List.of(
+                    over
+                            ? Reason.CERTIFICATE_ENDED.critical(address, end)
+                            : Reason.CERTIFICATE_ENDS.warning(address, end));
         }
         return certificates.isFailing()
-                ? List.of(new Problem(
-                                Kind.CERTIFICATE,
-                                Severity.WARNING,
-                                address,
-                                "The new certificate cannot be used; the old one is, until "
-                                        + Instant.ofEpochMilli(endsMillis) + ".",
-                                "The log shows what is wrong with the files.",
-                                0)
-                        .because("certificate-unusable")
-                        .with("endsMillis", endsMillis))
+                ? List.of(Reason.CERTIFICATE_UNUSABLE.warning(address, Map.of("endsMillis", endsMillis)))
                 : List.of();
     }
 }

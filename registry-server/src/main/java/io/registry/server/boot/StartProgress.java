@@ -5,15 +5,15 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.ClusterSettings;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a node that does not serve yet is waiting for. Any thread. */
 final class StartProgress {
-
-    private static final String LOADING = "It is loading its state.";
 
     private final ClusterSettings cluster;
     private final NodeInfo info;
@@ -36,43 +36,25 @@ final class StartProgress {
             return null;
         }
         if (cluster.alone() || membership.includesSelf()) {
-            return starting("loading", LOADING, "Wait; if it lasts, read its log.");
+            return starting(Reason.LOADING, Map.of());
         }
         List<ClusterMember> members = membership.members();
         if (members.isEmpty()) {
-            String awaited = raft.waitingFor();
-            return starting(
-                            "forming",
-                            "To form the cluster it is waiting for " + awaited + ".",
-                            "Start every member, with the same list of members and the same secret.")
-                    .with("members", awaited);
+            return starting(Reason.FORMING, Map.of("members", raft.waitingFor()));
         }
         String others =
                 String.join(", ", members.stream().map(ClusterMember::http).toList());
-        return starting(
-                        "joining",
-                        "It is waiting to be added to the cluster of " + others + ".",
-                        "Add it with POST /nacos/v3/admin/core/cluster/member?address=" + cluster.advertise()
-                                + " on a member.")
-                .with("members", others)
-                .with("address", String.valueOf(cluster.advertise()));
+        return starting(Reason.JOINING, Map.of("members", others, "address", cluster.advertise()));
     }
 
-    private Problem starting(String reason, String state, String advice) {
-        return new Problem(
-                        Problem.Kind.NOT_SERVING,
-                        Problem.Severity.CRITICAL,
-                        info.address(),
-                        "This server is starting. " + state,
-                        advice,
-                        info.startedMillis())
-                .because(reason);
+    private Problem starting(Reason reason, Map<String, ?> values) {
+        return reason.critical(info.address(), values).since(info.startedMillis());
     }
 
     /** One sentence for callers who are not logged in: it names no member, file or connection error. */
     String outline() {
         if (cluster.alone() || membership.includesSelf()) {
-            return LOADING;
+            return "It is loading its state.";
         }
         return membership.members().isEmpty()
                 ? "To form the cluster it is waiting for other members; its log names them."

@@ -1,12 +1,12 @@
 package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
-import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.PeerCommand;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -71,17 +71,11 @@ public final class ClusterProblems {
     }
 
     private Problem noReply(MemberResult<?> result) {
-        ClusterMember member = result.member();
-        boolean older = result.isUnknownCall();
-        return new Problem(
-                        older ? Problem.Kind.MEMBER_OLDER : Problem.Kind.MEMBER_DOWN,
-                        older ? Problem.Severity.NOTICE : Problem.Severity.WARNING,
-                        member.http(),
-                        "Member " + member.http() + " did not report its problems: " + result.problem() + ".",
-                        older ? "Upgrade it to the version of the others." : "Check that it is running and reachable.",
-                        clock.wallMillis())
-                .because(older ? "older" : "no-report")
-                .with("cause", String.valueOf(result.problem()));
+        String member = result.member().http();
+        Map<String, String> values = Map.of("cause", String.valueOf(result.problem()));
+        Problem problem =
+                result.isUnknownCall() ? Reason.OLDER.notice(member, values) : Reason.NO_REPORT.warning(member, values);
+        return problem.since(clock.wallMillis());
     }
 
     private static List<Report> seen(List<Problem> problems, String member) {

@@ -4,8 +4,7 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,19 +59,11 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
         long now = clock.monotonicMillis();
         callers.values().removeIf(last -> now - last.atMillis() > REPORT_FOR.toMillis());
         callers.forEach((caller, last) -> {
-            found.accept(new Problem(
-                            Kind.REFUSED,
-                            Severity.NOTICE,
-                            caller,
-                            "Denied " + last.count() + (last.count() == 1 ? " call" : " calls") + " from " + caller
-                                    + ", most recently " + UntrustedText.sanitize(last.action()) + ": " + last.reason(),
-                            "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then"
-                                    + " correct the application's credentials, or grant the missing permission.",
-                            last.sinceMillis())
-                    .because("denied")
-                    .with("count", last.count())
-                    .with("action", UntrustedText.sanitize(last.action()))
-                    .with("cause", last.reason()));
+            Map<String, ?> values = Map.of(
+                    "count", last.count(),
+                    "action", UntrustedText.sanitize(last.action()),
+                    "cause", last.reason());
+            found.accept(Reason.DENIED.notice(caller, values).since(last.sinceMillis()));
         });
     }
 }

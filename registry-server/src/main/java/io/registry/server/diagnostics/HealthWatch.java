@@ -6,14 +6,14 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
 import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Tracks from events which instances are unhealthy, and since when.
@@ -94,35 +94,15 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
     }
 
     private static void collect(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
-        int all = view.size();
-        int unhealthyCount = since.size();
-        List<String> named = since.keySet().stream()
+        String addresses = since.keySet().stream()
                 .limit(NAMED_MAX)
                 .map(id -> id.ip() + ":" + id.port())
-                .toList();
-        String names = String.join(", ", named) + (unhealthyCount > named.size() ? " and others" : "");
-        String why = view.ephemeral()
-                ? "Heartbeats timed out, or the client registered it as unhealthy."
-                : "Health checks fail, or an operator marked it unhealthy.";
-        found.accept(new Problem(
-                        Kind.UNHEALTHY,
-                        unhealthyCount >= all ? Severity.WARNING : Severity.NOTICE,
-                        view.key().toString(),
-                        share(unhealthyCount, all) + view.key() + (all == 1 ? " is" : " are") + " unhealthy: " + names
-                                + ". " + why,
-                        "Check that they are running and that the registry can reach them.",
-                        since.values().iterator().next())
-                .because(view.ephemeral() ? "heartbeats-missed" : "checks-fail")
-                .about(view.key())
-                .with("count", unhealthyCount)
-                .with("total", all)
-                .with("addresses", String.join(", ", named)));
-    }
-
-    private static String share(int unhealthyCount, int all) {
-        if (all == 1) {
-            return "The only instance of ";
-        }
-        return (unhealthyCount >= all ? "All " + all : unhealthyCount + " of " + all) + " instances of ";
+                .collect(Collectors.joining(", "));
+        Reason reason = view.ephemeral() ? Reason.HEARTBEATS_MISSED : Reason.CHECKS_FAIL;
+        Severity severity = since.size() >= view.size() ? Severity.WARNING : Severity.NOTICE;
+        Map<String, ?> values =
+                Map.of("service", view.key(), "count", since.size(), "total", view.size(), "addresses", addresses);
+        found.accept(reason.problem(severity, view.key().toString(), values)
+                .since(since.values().iterator().next()));
     }
 }

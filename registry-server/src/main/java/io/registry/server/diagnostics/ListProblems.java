@@ -3,8 +3,7 @@ package io.registry.server.diagnostics;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.push.WithheldList;
 import java.util.Collections;
@@ -36,26 +35,15 @@ public final class ListProblems implements ProblemSource {
     private Problem problem(List<WithheldList> withheld) {
         WithheldList lowest = Collections.min(
                 withheld, Comparator.comparingLong(each -> each.limit().bytes()));
-        long others = withheld.stream().map(WithheldList::client).distinct().count() - 1;
+        long count = withheld.stream().map(WithheldList::client).distinct().count();
         String subscriber = SubscriberProblems.describe(clients, lowest.client());
-        return new Problem(
-                        Kind.LIST_TOO_LARGE,
-                        Severity.WARNING,
-                        lowest.service().toString(),
-                        "The list of " + lowest.service() + " needs " + lowest.bytes() + " bytes, but subscriber "
-                                + subscriber + " receives at most "
-                                + lowest.limit().bytes() + ". It"
-                                + (others == 0 ? " gets" : " and " + others + " more get")
-                                + " no changes, and may still call instances that have gone.",
-                        "Register fewer instances or less metadata, or raise "
-                                + lowest.limit().settings() + ".",
-                        0)
-                .because("list-too-large")
-                .about(lowest.service())
-                .with("bytes", lowest.bytes())
-                .with("limit", lowest.limit().bytes())
-                .with("count", others + 1)
-                .with("subscriber", subscriber)
-                .with("settings", lowest.limit().settings());
+        Map<String, ?> values = Map.of(
+                "service", lowest.service(),
+                "bytes", lowest.bytes(),
+                "limit", lowest.limit().bytes(),
+                "count", count,
+                "subscriber", subscriber,
+                "settings", lowest.limit().settings());
+        return Reason.LIST_TOO_LARGE.warning(lowest.service().toString(), values);
     }
 }

@@ -3,8 +3,8 @@ package io.registry.server.diagnostics;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.member.Problem;
 import java.time.Duration;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** Reports a problem for some time after a counter rises. Not thread-safe. */
@@ -13,15 +13,14 @@ public final class RisingCounter implements ProblemSource {
     private final LongSupplier count;
     private final DistroClock clock;
     private final Duration reportFor;
-    private final BiFunction<Long, Long, Problem> problem;
+    private final LongFunction<Problem> problem;
     private long known;
     private long increase;
     private long sinceMillis;
     private long lastMillis;
 
-    /** {@code problem} receives the increase and its start time in epoch milliseconds. */
-    public RisingCounter(
-            LongSupplier count, DistroClock clock, Duration reportFor, BiFunction<Long, Long, Problem> problem) {
+    /** {@code problem} receives the increase. */
+    public RisingCounter(LongSupplier count, DistroClock clock, Duration reportFor, LongFunction<Problem> problem) {
         this.count = count;
         this.clock = clock;
         this.reportFor = reportFor;
@@ -42,7 +41,7 @@ public final class RisingCounter implements ProblemSource {
             increase = 0;
         }
         if (increase > 0) {
-            found.accept(problem.apply(increase, sinceMillis));
+            found.accept(problem.apply(increase).since(sinceMillis));
         }
     }
 }

@@ -2,8 +2,11 @@ package io.registry.server.diagnostics;
 
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -18,11 +21,27 @@ public final class Shortages implements ProblemSource {
     /**
      * A resource that clients can use up.
      *
-     * @param name its name in the log, in problems and in metrics
      * @param reached counts how often it was short
-     * @param effect what then happens, as a sentence
+     * @param limits the values that the reason's sentence needs beside member and count
      */
-    public record Resource(String name, LongSupplier reached, String effect, String advice) {}
+    public record Resource(Reason reason, LongSupplier reached, Map<String, ?> limits) {
+
+        public Resource(Reason reason, LongSupplier reached) {
+            this(reason, reached, Map.of());
+        }
+
+        /** Its name in the log, in problems and in metrics. */
+        public String name() {
+            return reason.externalName();
+        }
+
+        private Problem problem(String address, long count) {
+            Map<String, Object> values = new HashMap<>(limits);
+            values.put("member", address);
+            values.put("count", count);
+            return reason.warning(address + " " + name(), values);
+        }
+    }
 
     private final List<Watch> watches;
 
@@ -46,20 +65,8 @@ public final class Shortages implements ProblemSource {
 
         Watch(String address, Resource resource, DistroClock clock) {
             this.resource = resource;
-            this.counter = new RisingCounter(
-                    resource.reached(),
-                    clock,
-                    REPORT_FOR,
-                    (count, since) -> new Problem(
-                                    Problem.Kind.AT_LIMIT,
-                                    Problem.Severity.WARNING,
-                                    address + " " + resource.name(),
-                                    resource.effect() + " Cases so far: " + count + ".",
-                                    resource.advice(),
-                                    since)
-                            .because(resource.name())
-                            .with("count", count)
-                            .with("member", address));
+            this.counter =
+                    new RisingCounter(resource.reached(), clock, REPORT_FOR, count -> resource.problem(address, count));
         }
 
         void collect(Consumer<Problem> found) {
@@ -68,10 +75,11 @@ public final class Shortages implements ProblemSource {
             counter.collect(problem -> {
                 reported = true;
                 found.accept(problem);
+                if (!before) {
+                    LOG.warn("limit reached: resource={} {} {}", resource.name(), problem.text(), problem.advice());
+                }
             });
-            if (reported && !before) {
-                LOG.warn("limit reached: resource={} {} {}", resource.name(), resource.effect(), resource.advice());
-            } else if (before && !reported) {
+            if (before && !reported) {
                 LOG.info("limit not reached for a minute: resource={}", resource.name());
             }
         }

@@ -1,8 +1,7 @@
 package io.registry.server.diagnostics;
 
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,15 +19,7 @@ public final class StrangerProblems implements ProblemSource {
     @Override
     public void collect(Consumer<Problem> found) {
         for (String address : strangers.get()) {
-            found.accept(new Problem(
-                            Kind.OTHER_CLUSTER,
-                            Severity.CRITICAL,
-                            address,
-                            "The server at " + address + " belongs to another cluster of the same name, and is"
-                                    + " refused. Clients that call both may get different data.",
-                            "Stop the one whose data is outdated. With an empty data directory it can join again.",
-                            0)
-                    .because("other-cluster"));
+            found.accept(Reason.OTHER_CLUSTER.critical(address));
         }
     }
 }

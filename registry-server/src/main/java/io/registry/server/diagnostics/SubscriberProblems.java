@@ -6,8 +6,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import io.registry.server.core.push.LaggingSubscription;
 import io.registry.server.core.push.PushService;
 import java.time.Duration;
@@ -41,19 +40,12 @@ public final class SubscriberProblems implements ProblemSource {
                 .collect(Collectors.groupingBy(LaggingSubscription::client, LinkedHashMap::new, Collectors.toList()));
         byClient.forEach((client, behind) -> {
             String name = describe(clients, client);
-            found.accept(new Problem(
-                            Kind.SUBSCRIBER_BEHIND,
-                            Severity.WARNING,
-                            name,
-                            "Subscriber " + name + " does not acknowledge changes of "
-                                    + behind.get(0).service()
-                                    + (behind.size() == 1 ? "" : " and " + (behind.size() - 1) + " more services")
-                                    + ". It may still call instances that have gone.",
-                            "Check whether the application hangs, or is short of memory or CPU.",
-                            behind.get(0).sinceMillis())
-                    .because("subscriber-behind")
-                    .about(behind.get(0).service())
-                    .with("count", behind.size()));
+            Map<String, ?> values = Map.of(
+                    "service", behind.get(0).service(),
+                    "count", behind.size());
+            found.accept(Reason.SUBSCRIBER_BEHIND
+                    .warning(name, values)
+                    .since(behind.get(0).sinceMillis()));
         });
     }
 

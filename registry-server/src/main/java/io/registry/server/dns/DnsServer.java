@@ -3,12 +3,14 @@ package io.registry.server.dns;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.UnavailablePortException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -76,17 +78,8 @@ final class DnsServer {
                     .limit(CLASHING_NAMED_MAX)
                     .map(ServiceKey::fullName)
                     .collect(Collectors.joining(", "));
-            found.accept(new Problem(
-                            Problem.Kind.DNS_CLASH,
-                            Problem.Severity.WARNING,
-                            name,
-                            clash.size() + " services have the DNS name " + name
-                                    + ", which answers with the first of them: " + services + ".",
-                            "Rename all but one. DNS names ignore case and punctuation.",
-                            0)
-                    .because("dns-clash")
-                    .with("count", clash.size())
-                    .with("services", services));
+            Map<String, ?> values = Map.of("count", clash.size(), "services", services);
+            found.accept(Reason.DNS_CLASH.warning(name, values));
         }
     }
 

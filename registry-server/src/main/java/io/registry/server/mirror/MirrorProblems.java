@@ -1,11 +1,11 @@
 package io.registry.server.mirror;
 
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.member.Problem.Kind;
-import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import io.registry.server.mirror.Difference.State;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ final class MirrorProblems {
                 found.accept(cut(servers, link).since(since));
             }
         } else if (comparison.error() != null) {
-            found.accept(unreadable(servers, comparison.error()));
+            found.accept(Reason.MIRROR_UNREADABLE.warning(servers, Map.of("cause", comparison.error())));
         } else if (link.in(MirrorStatus.State.CURRENT)) {
             comparison.services().stream()
                     // An operator has meant a change there. It stands only against a move.
@@ -39,38 +39,8 @@ final class MirrorProblems {
 
     private static Problem cut(String servers, MemberLink link) {
         String cause = Objects.requireNonNullElse(link.error(), "no answer");
-        if (link.denied()) {
-            return new Problem(
-                            Kind.MIRROR_LINK,
-                            Severity.WARNING,
-                            servers,
-                            servers + " does not admit the mirror: " + cause,
-                            "Check registry.mirror.username and its password, and that user's permissions there.",
-                            0)
-                    .because("mirror-denied")
-                    .with("cause", cause);
-        }
-        return new Problem(
-                        Kind.MIRROR_LINK,
-                        Severity.WARNING,
-                        servers,
-                        "The mirror has no connection to " + servers + ": " + cause,
-                        "Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers.",
-                        0)
-                .because("mirror-cut")
-                .with("cause", cause);
-    }
-
-    private static Problem unreadable(String servers, String cause) {
-        return new Problem(
-                        Kind.MIRROR_LINK,
-                        Severity.WARNING,
-                        servers,
-                        "The mirror works, but its report cannot read the catalog of " + servers + ": " + cause,
-                        "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
-                        0)
-                .because("mirror-unreadable")
-                .with("cause", cause);
+        Reason reason = link.denied() ? Reason.MIRROR_DENIED : Reason.MIRROR_CUT;
+        return reason.warning(servers, Map.of("cause", cause));
     }
 
     private static Problem differs(ComparedService service) {
@@ -80,17 +50,13 @@ final class MirrorProblems {
                 .map(each -> each.difference().instance())
                 .map(each -> each.ip() + ":" + each.port())
                 .collect(Collectors.joining(", "));
-        return new Problem(
-                        Kind.MIRROR_DIFFERS,
-                        Severity.WARNING,
-                        service.key().toString(),
-                        "The two sides do not list " + service.key() + " alike (" + service.state() + "): " + addresses
-                                + (lasting.size() > ADDRESSES_MAX ? " and others." : "."),
-                        "GET /nacos/v3/admin/core/mirror gives the reason for each instance.",
-                        lasting.get(0).sinceMillis())
-                .because("mirror-differs")
-                .about(service.key())
-                .with("count", lasting.size())
-                .with("addresses", addresses);
+        Map<String, ?> values = Map.of(
+                "service", service.key(),
+                "state", service.state(),
+                "count", lasting.size(),
+                "addresses", addresses);
+        return Reason.MIRROR_DIFFERS
+                .warning(service.key().toString(), values)
+                .since(lasting.get(0).sinceMillis());
     }
 }

@@ -3,36 +3,26 @@ package io.registry.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The console's texts, compared with each other and with the sources of problems, most of which are hard to cause. */
+/** The console's texts, compared with each other and with the reasons of problems. */
 class ConsoleTextsTest {
-    private static final Path SERVER = Path.of("src/main/java/io/registry/server");
+    private static final String REWRITE = "tests.reasons.rewrite";
     private static final Path LANGUAGES = Path.of("src/main/resources/console/lang");
 
     private static final Pattern TEXT = Pattern.compile("(?m)^  (?:'([^']+)'|(\\w+)):\\s+(['\"].*),$");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
-
-    /** The arguments that name a reason, and the rest of their statement, which adds the values. */
-    private static final Pattern REASONS = Pattern.compile(
-            "(?s)\\b(?:because|starting|notServing|off)\\(\\s*((?:[\\w.()]+ \\? \"[^\"]+\" : )?\"[^\"]+\")(?=(.*?);\n)");
-
-    private static final Pattern SHORTAGE = Pattern.compile("new Resource\\(\\s*\"([^\"]+)\"");
-    private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
-    private static final Pattern VALUE = Pattern.compile("\\.with\\(\"(\\w+?)(?:sMillis)?\"");
 
     @Test
     void bothLanguagesHaveTheSameTextsWithTheSamePlaceholders() throws IOException {
@@ -40,20 +30,38 @@ class ConsoleTextsTest {
     }
 
     @Test
-    void everyProblemHasItsSentencesAndFillsThem() throws IOException {
-        Map<String, Set<String>> texts = placeholders("en");
-        Map<String, Set<String>> reasons = valuesByReason();
+    void everyKindOfProblemHasATitle() throws IOException {
+        assertThat(placeholders("en").keySet())
+                .containsAll(Stream.of(Problem.Kind.values())
+                        .map(kind -> "problem." + kind.externalName())
+                        .toList());
+    }
 
-        for (Problem.Kind kind : Problem.Kind.values()) {
-            assertThat(texts).containsKey("problem." + kind.externalName());
+    @Test
+    void englishSentencesMatchTheReasons() throws IOException {
+        Path file = LANGUAGES.resolve("en/problems.js");
+        String current = Files.readString(file).replace("\r\n", "\n");
+        StringBuilder rendered = new StringBuilder(current.substring(0, current.indexOf("  'text.")));
+        for (Reason reason : Reason.values()) {
+            rendered.append(property("text." + reason.externalName(), reason.consoleText()));
+            rendered.append(property("advice." + reason.externalName(), reason.consoleAdvice()));
         }
-        for (String family : List.of("text.", "advice.")) {
-            assertThat(texts.keySet().stream().filter(key -> key.startsWith(family)))
-                    .containsExactlyInAnyOrderElementsOf(
-                            reasons.keySet().stream().map(family::concat).toList());
-            reasons.forEach((reason, values) ->
-                    assertThat(texts.get(family + reason)).as(family + reason).isSubsetOf(values));
+        rendered.append("};\n");
+        if (Boolean.getBoolean(REWRITE)) {
+            Files.writeString(file, rendered);
         }
+
+        assertThat(Files.readString(file))
+                .as("rewrite with: mvn test -pl registry-server -am -Dtest=ConsoleTextsTest -D%s", REWRITE)
+                .isEqualToNormalizingNewlines(rendered);
+    }
+
+    /** Quotes and wraps as Prettier does. */
+    private static String property(String key, String text) {
+        String quote = text.contains("'") ? "\"" : "'";
+        String name = "  '" + key + "':";
+        String value = quote + text + quote + ",";
+        return name + (name.length() + value.length() < 120 ? " " : "\n    ") + value + "\n";
     }
 
     /** Returns the placeholders of each text. All files make one object, so a key may occur only once. */
@@ -64,33 +72,6 @@ class ConsoleTextsTest {
                 .results()
                 .collect(Collectors.toMap(
                         text -> text.group(text.group(1) == null ? 2 : 1), text -> found(PLACEHOLDER, text.group(3))));
-    }
-
-    private static Map<String, Set<String>> valuesByReason() throws IOException {
-        Map<String, Set<String>> reasons = new TreeMap<>();
-        for (String source : sources(SERVER)) {
-            // The package cluster only copies and decodes problems.
-            if (source.contains("new Problem(") && !source.startsWith("package io.registry.server.core.member;")) {
-                assertThat(source.split("\\.because\\(", -1))
-                        .as("a reason for each problem")
-                        .hasSameSizeAs(source.split("new Problem\\(", -1));
-                for (MatchResult statement : REASONS.matcher(source).results().toList()) {
-                    found(QUOTED, statement.group(1))
-                            .forEach(reason -> reasons.put(reason, values(statement.group(2))));
-                }
-            }
-            found(SHORTAGE, source).forEach(reason -> reasons.put(reason, Set.of("member", "count")));
-        }
-        return reasons;
-    }
-
-    private static Set<String> values(String statement) {
-        Set<String> values = new HashSet<>(found(VALUE, statement));
-        values.add("subject");
-        if (statement.contains(".about(")) {
-            values.add("service");
-        }
-        return values;
     }
 
     private static Set<String> found(Pattern pattern, String text) {

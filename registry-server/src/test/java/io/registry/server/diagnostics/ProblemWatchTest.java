@@ -7,9 +7,11 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Problem.Kind;
 import io.registry.server.core.member.Problem.Severity;
+import io.registry.server.core.member.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +39,7 @@ class ProblemWatchTest {
     }
 
     private static Problem problem(Kind kind, Severity severity, String subject) {
-        return new Problem(kind, severity, subject, "it is wrong", "mend it", 0);
+        return new Problem(kind, severity, subject, "it is wrong", "mend it", 0, "", Map.of());
     }
 
     @Test
@@ -138,15 +140,14 @@ class ProblemWatchTest {
     @Test
     void aShortageEndsAMinuteAfterItsLastCase() {
         long[] count = {0};
-        Shortages.Resource polls =
-                new Shortages.Resource("polls", () -> count[0], "Polls are rejected.", "Add members.");
+        Shortages.Resource polls = new Shortages.Resource(Reason.LONG_POLLS, () -> count[0]);
         ProblemWatch watch = watch(new Shortages("here", List.of(polls), time));
 
         count[0] = 3;
         time.advance(Duration.ofSeconds(60));
         assertThat(watch.now())
                 .extracting(problem -> problem.subject() + ": " + problem.text())
-                .containsExactly("here polls: Polls are rejected. Cases so far: 3.");
+                .containsExactly("here long-polls: here rejects long polls for configuration. Cases so far: 3.");
 
         time.advance(Duration.ofSeconds(15));
         assertThat(watch.now()).isEmpty();
@@ -159,20 +160,20 @@ class ProblemWatchTest {
                 () -> count[0],
                 time,
                 Duration.ofHours(1),
-                (more, since) -> new Problem(Kind.OWN_MISTAKES, Severity.WARNING, "", more + " mistakes", "", since)));
+                more -> Reason.INTERNAL_ERRORS.warning("here", Map.of("count", more))));
         assertThat(watch.now()).isEmpty();
 
         count[0] = 2;
         time.advance(LATER);
         count[0] = 5;
         time.advance(LATER);
-        assertThat(watch.now()).extracting(Problem::text).containsExactly("5 mistakes");
+        assertThat(watch.now()).extracting(Problem::text).containsExactly("here recovered from internal errors: 5.");
 
         time.advance(Duration.ofMinutes(61));
         assertThat(watch.now()).isEmpty();
 
         count[0] = 6;
         time.advance(LATER);
-        assertThat(watch.now()).extracting(Problem::text).containsExactly("1 mistakes");
+        assertThat(watch.now()).extracting(Problem::text).containsExactly("here recovered from internal errors: 1.");
     }
 }

@@ -1,6 +1,6 @@
 package io.registry.server.core.member;
 
-import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param text one sentence on the problem and its cause
  * @param advice one sentence on the remedy
  * @param sinceMillis when it began, in epoch milliseconds; 0 if the source does not track that
- * @param reason names the sentences, so that they can be translated; empty from an older member
+ * @param reason the external name of a {@link Reason}; a member of another version may send an unknown or empty one
  * @param values what the sentences say beyond the subject, by name
  */
 public record Problem(
@@ -37,40 +37,17 @@ public record Problem(
         values = Collections.unmodifiableMap(sorted);
     }
 
-    public Problem(Kind kind, Severity severity, String subject, String text, String advice, long sinceMillis) {
-        this(kind, severity, subject, text, advice, sinceMillis, "", Map.of());
-    }
-
     private static String truncate(String text) {
-        return truncate(text, TEXT_MAX);
-    }
-
-    private static String truncate(String text, int max) {
-        return text.length() <= max ? text : text.substring(0, max - 3) + "...";
-    }
-
-    /** The console needs a text and an advice for each reason. */
-    public Problem because(String name) {
-        return new Problem(kind, severity, subject, text, advice, sinceMillis, name, values);
-    }
-
-    public Problem with(String name, Object value) {
-        Map<String, String> more = new TreeMap<>(values);
-        more.put(name, value.toString());
-        return new Problem(kind, severity, subject, text, advice, sinceMillis, reason, more);
-    }
-
-    public Problem about(ServiceKey service) {
-        return with("namespaceId", service.namespace())
-                .with("groupName", service.group())
-                .with("serviceName", service.name());
+        return UntrustedText.fit(text, TEXT_MAX);
     }
 
     /** Says how many more of this kind are not listed, truncating the existing text if necessary. */
     public Problem omitting(int count) {
         String more = " And " + count + " more of this kind.";
-        String whole = truncate(text, TEXT_MAX - more.length()) + more;
-        return new Problem(kind, severity, subject, whole, advice, sinceMillis, reason, values).with("omitted", count);
+        String whole = UntrustedText.fit(text, TEXT_MAX - more.length()) + more;
+        Map<String, String> counted = new TreeMap<>(values);
+        counted.put("omitted", String.valueOf(count));
+        return new Problem(kind, severity, subject, whole, advice, sinceMillis, reason, counted);
     }
 
     public Problem since(long millis) {

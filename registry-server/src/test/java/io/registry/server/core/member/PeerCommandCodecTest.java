@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -108,7 +109,14 @@ class PeerCommandCodecTest {
                 reply(
                         PeerCall.PROBLEMS,
                         List.of(new Problem(
-                                Problem.Kind.MEMBER_DOWN, Problem.Severity.WARNING, "n2", "Down.", "Start it.", 9))));
+                                Problem.Kind.MEMBER_DOWN,
+                                Problem.Severity.WARNING,
+                                "n2",
+                                "Down.",
+                                "Start it.",
+                                9,
+                                "",
+                                Map.of()))));
     }
 
     @ParameterizedTest
@@ -129,10 +137,10 @@ class PeerCommandCodecTest {
 
     @Test
     void aProblemKeepsItsReasonAndValues() {
-        Problem problem = new Problem(Problem.Kind.CLOCK, Problem.Severity.WARNING, "n2", "Late.", "Set it.", 9);
+        Problem problem =
+                Reason.CLOCK_BEHIND.warning("n2", Map.of("seconds", 7)).since(9);
 
-        aReplyRoundTrips(
-                reply(PeerCall.PROBLEMS, List.of(problem.because("clock-behind").with("seconds", 7))));
+        aReplyRoundTrips(reply(PeerCall.PROBLEMS, List.of(problem)));
     }
 
     @Test

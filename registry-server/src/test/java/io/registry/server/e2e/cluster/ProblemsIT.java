@@ -55,9 +55,9 @@ class ProblemsIT {
             assertThat(other.anonymous(users).statusCode()).isEqualTo(403);
 
             for (String text : List.of(
-                    "The only instance of public@@DEFAULT_GROUP@@ill is unhealthy: 127.0.0.9:9.",
-                    "does not acknowledge changes of public@@DEFAULT_GROUP@@ill.",
-                    "Denied 1 call from 127.0.0.1, most recently GET /v3/auth/user/list: ")) {
+                    "Unhealthy instances: 1 of 1 in public@@DEFAULT_GROUP@@ill: 127.0.0.9:9.",
+                    "does not acknowledge changes of public@@DEFAULT_GROUP@@ill,",
+                    "Denied calls: 1 from 127.0.0.1. The last: GET /v3/auth/user/list (")) {
                 Await.until(text, SOON, () -> asked.send("GET", PROBLEMS).contains(text));
             }
             assertThat(asked.send("GET", PROBLEMS))
@@ -98,7 +98,7 @@ class ProblemsIT {
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.output())
                 .startsWith("CRITICAL since ")
-                .contains("This member reaches fewer than 2 of the 3 members", third);
+                .contains(cluster.node(0).address() + " reaches fewer than 2 of the 3 members", third);
         assertThat(status(cluster.node(1).address()).status())
                 .as("of who does not answer")
                 .isEqualTo(2);

@@ -1,0 +1,354 @@
+package io.registry.server.core.member;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.member.Problem.Kind;
+import io.registry.server.core.member.Problem.Severity;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Every {@link Problem} that this version reports, with its sentences. The console's English texts are rendered from
+ * these. The names of the constants and of their values are part of the API.
+ *
+ * <p>A name in braces stands for the subject or a value. The console leaves out what is in square brackets, so the
+ * values in there are not sent.
+ */
+public enum Reason {
+    NO_MAJORITY(
+            Kind.NO_MAJORITY,
+            "{subject} reaches fewer than {needed} of the {total} members, itself included. Persistent instances,"
+                    + " settings and accounts cannot be changed.",
+            "Start the members that are down, or repair the network between them."),
+    LOADING(Kind.NOT_SERVING, "{subject} is starting, and loading its state.", "Wait; if it lasts, read its log."),
+    FORMING(
+            Kind.NOT_SERVING,
+            "{subject} is starting. To form the cluster it is waiting for {members}.",
+            "Start every member, with the same list of members and the same secret."),
+    JOINING(
+            Kind.NOT_SERVING,
+            "{subject} is waiting to be added to the cluster of {members}.",
+            "Add it with POST /nacos/v3/admin/core/cluster/member?address={address} on a member.",
+            "On a member, open Cluster and add {address}."),
+    REMOVED(
+            Kind.NOT_SERVING,
+            "{subject} is no longer a member of its cluster.",
+            "Stop it, or start it with an empty data directory and add it again."),
+    PAUSED(
+            Kind.NOT_SERVING,
+            "{subject} was paused and is catching up with the others.",
+            "Wait some seconds. If it comes again, look for pauses of the machine or of the garbage collector."),
+    LOOP_STUCK(
+            Kind.NOT_SERVING,
+            "The event loop of {subject} is stuck.",
+            "Save a thread dump and the log, then start the member again."),
+    CANNOT_WRITE(
+            Kind.CHANGES_REFUSED,
+            "Persistent instances, settings and accounts cannot be changed on {subject}: {cause}.",
+            "Make room on the disk, or mend it."),
+    DISK_HANGS(
+            Kind.CHANGES_REFUSED,
+            "The disk of {subject} does not answer. Writes may not be stored.",
+            "Look at the disk and at what it is mounted from; then start the member again."),
+    SUPERSEDED(
+            Kind.STATE_STALE,
+            "Another cluster has taken the place of that of {subject}, so it sends its clients away.",
+            "Stop it. With an empty data directory it can join the other cluster."),
+    BEHIND_LEADER(
+            Kind.STATE_STALE,
+            "{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts"
+                    + " and persistent instances may be {seconds} s old.",
+            "Look at its disk, its log, and the way from the leader to its Raft port."),
+    NO_LEADER(
+            Kind.STATE_STALE,
+            "{subject} reaches no leader. Its configuration, accounts and persistent instances may be {seconds} s"
+                    + " old.",
+            "Bring back a majority of the members, and the ways between their Raft ports."),
+    OTHER_CLUSTER(
+            Kind.OTHER_CLUSTER,
+            "{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get"
+                    + " different data.",
+            "Stop the one whose data is outdated. With an empty data directory it can join again."),
+    UNREACHABLE(
+            Kind.MEMBER_DOWN,
+            "Member {subject} is unreachable. Its clients use the others.",
+            "Start it again. If it will not come back, remove it from the cluster."),
+    NO_REPORT(
+            Kind.MEMBER_DOWN,
+            "{subject} did not report its problems: {cause}.",
+            "Check that it is running and reachable."),
+    OLDER(
+            Kind.MEMBER_OLDER,
+            "{subject} is too old to report its problems.",
+            "Upgrade it to the version of the others."),
+    RECORDS_DIFFER(
+            Kind.MEMBERS_DIFFER,
+            "The ephemeral instances that {subject} owns differ on another member.",
+            "Find the service with cluster/distro/service?compare=true, and have it repaired.",
+            "Under Cluster, compare the affected service and have it repaired."),
+    NOT_ACKNOWLEDGED(
+            Kind.MEMBER_BEHIND,
+            "{subject} has not acknowledged the changes of {count} clients.",
+            "Check its load, its log and the network."),
+    RECORDS_SET_ASIDE(
+            Kind.RECORDS_SET_ASIDE,
+            "{subject} cannot receive the records of {count} clients and serves their old instances.",
+            "Upgrade it, if it is older than the others; the log of the reporting member names the clients."),
+    CLOCK_BEHIND(
+            Kind.CLOCK,
+            "The clock of {subject} is {seconds} s behind that of another member.",
+            "Compare the clocks of all members, and have NTP set them."),
+    CERTIFICATE_ENDS(
+            Kind.CERTIFICATE,
+            "The certificate of {subject} ends at {endsMillis}.",
+            "Replace its files. They are read again by themselves."),
+    CERTIFICATE_ENDED(
+            Kind.CERTIFICATE,
+            "The certificate of {subject} ended at {endsMillis}.",
+            "Replace its files. They are read again by themselves."),
+    CERTIFICATE_UNUSABLE(
+            Kind.CERTIFICATE,
+            "{subject} cannot use its new certificate, and keeps the old one until {endsMillis}.",
+            "Its log shows what is wrong with the files."),
+    BACKUP_LATE(
+            Kind.BACKUP,
+            "The scheduled backups of {subject} are not up to date: {cause}.",
+            "Look at registry.backup.directory and its disk. The member retries every minute."),
+    BACKUPS_HELD(
+            Kind.BACKUP,
+            "{count} scheduled backups hold data that {subject} has lost, so they are not deleted.",
+            "Restore the latest of them. If the loss is intended, delete them; the log names the files."),
+    HTTP_CONNECTIONS(
+            Kind.AT_LIMIT,
+            "{member} closes HTTP connections to stay within its limits[ of {connections} connections and {megabytes}"
+                    + " MB of buffers]. Cases so far: {count}.",
+            "Add members, or raise the heap or registry.limits.http-connections."),
+    HTTP_DEADLINE(
+            Kind.AT_LIMIT,
+            "{member} drops HTTP requests that do not arrive in time. Cases so far: {count}.",
+            "Look for a slow network, or for clients that begin requests and do not finish them."),
+    HTTP_THREADS(
+            Kind.AT_LIMIT,
+            "{member} has HTTP requests waiting for a thread. Cases so far: {count}.",
+            "Look for other problems that slow down requests, or for clients that do not read responses."),
+    HTTP_BUFFERS(
+            Kind.AT_LIMIT,
+            "{member} rejects large HTTP requests or responses, because too many are in flight. Cases so far:"
+                    + " {count}.",
+            "Raise the heap, or look for clients that send or read slowly."),
+    LONG_POLLS(
+            Kind.AT_LIMIT,
+            "{member} rejects long polls for configuration. Cases so far: {count}.",
+            "Add members, or raise the heap or registry.limits.http-connections."),
+    CHANGE_STREAMS(
+            Kind.AT_LIMIT,
+            "{member} rejects change streams, because too many are open[ (the limit is {streams})]. Cases so far:"
+                    + " {count}.",
+            "Close consoles that nobody watches."),
+    GRPC_CONNECTIONS(
+            Kind.AT_LIMIT,
+            "{member} has no room for more gRPC connections[ (the limits are {total}, and {pending} before their"
+                    + " setup)]. Cases so far: {count}.",
+            "Add members, or raise the heap or the limits registry.limits.connections*."),
+    GRPC_BUFFERS(
+            Kind.AT_LIMIT,
+            "{member} ends gRPC calls, because too many messages are incomplete. Cases so far: {count}.",
+            "Look for clients that begin calls and do not finish them."),
+    CHECK_RESOLVER(
+            Kind.AT_LIMIT,
+            "{member} checks health late, because DNS takes more than a second. Cases so far: {count}.",
+            "Look at the name server, or register these instances by IP address."),
+    LOSS_HELD(
+            Kind.LOSS_HELD,
+            "{count} of {total} instances of {service} were lost at once[, from {hosts} addresses]. Consumers are"
+                    + " still shown them, for {seconds} s at most.",
+            "Find out whether they have died, or cannot reach the registry. If they are gone, end it with DELETE"
+                    + " /nacos/v3/admin/ns/hold.",
+            "Find out whether they have died, or cannot reach the registry. If they are gone, open the service and"
+                    + " let them go."),
+    HEARTBEATS_MISSED(
+            Kind.UNHEALTHY,
+            "[Unhealthy instances: ]{count} of {total} in {service}: {addresses}.",
+            "Heartbeats timed out, or the client registered as unhealthy. Check that they are running and can reach"
+                    + " the registry."),
+    CHECKS_FAIL(
+            Kind.UNHEALTHY,
+            "[Unhealthy instances: ]{count} of {total} in {service}: {addresses}.",
+            "Health checks fail, or an operator marked them unhealthy. Check that they are running and that the"
+                    + " registry can reach them."),
+    SUBSCRIBER_BEHIND(
+            Kind.SUBSCRIBER_BEHIND,
+            "{subject} does not acknowledge changes of {service}, and may still call instances that have gone."
+                    + " Services affected: {count}.",
+            "Check whether the application hangs, or is short of memory or CPU."),
+    LIST_TOO_LARGE(
+            Kind.LIST_TOO_LARGE,
+            "The list of {service} needs {bytes} bytes, but {subscriber} receives at most {limit}. Consumers that get"
+                    + " no changes: {count}.",
+            "Register fewer instances or less metadata, or raise {settings}."),
+    MIRROR_CUT(
+            Kind.MIRROR_LINK,
+            "The mirror has no connection to {subject}: {cause}",
+            "Check its HTTP and gRPC ports. If it is switched off for good, remove registry.mirror.servers."),
+    MIRROR_DENIED(
+            Kind.MIRROR_LINK,
+            "{subject} does not admit the mirror: {cause}",
+            "Check registry.mirror.username and its password, and that user's permissions there."),
+    MIRROR_UNREADABLE(
+            Kind.MIRROR_LINK,
+            "The mirror works, but its report cannot read the catalog of {subject}: {cause}",
+            "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back."),
+    MIRROR_DIFFERS(
+            Kind.MIRROR_DIFFERS,
+            "The two sides do not list {service} alike[ ({state})]: {addresses}.",
+            "GET /nacos/v3/admin/core/mirror gives the reason for each instance.",
+            "Open Mirror for the reason of each instance."),
+    DNS_CLASH(
+            Kind.DNS_CLASH,
+            "{count} services have the DNS name {subject}, which answers with the first of them: {services}.",
+            "Rename all but one. DNS names ignore case and punctuation."),
+    STATUS_SET(
+            Kind.SWITCHED_OFF,
+            "An operator has set the status of a member to {status}, so it rejects clients.",
+            "Undo it with PUT /nacos/v1/ns/operator/switches?{subject}."),
+    PUSHES_OFF(
+            Kind.SWITCHED_OFF,
+            "An operator has switched off pushes: consumers receive changes late.",
+            "Undo it with PUT /nacos/v1/ns/operator/switches?{subject}."),
+    CHECKS_OFF(
+            Kind.SWITCHED_OFF,
+            "An operator has switched off health checks: dead instances stay healthy.",
+            "Undo it with PUT /nacos/v1/ns/operator/switches?{subject}."),
+    DENIED(
+            Kind.REFUSED,
+            "[Denied calls: ]{count} from {subject}. The last: {action} ({cause}).",
+            "As an administrator, find the user with GET /nacos/v3/admin/core/ops/flight?kind=refused. Then correct"
+                    + " the application's credentials, or grant the missing permission.",
+            "As an administrator, find the user under Access. Then correct the application's credentials, or grant"
+                    + " the missing permission."),
+    INTERNAL_ERRORS(
+            Kind.OWN_MISTAKES,
+            "{subject} recovered from internal errors: {count}.",
+            "Report them: its log has each with its cause."),
+    AUDIT_GAPS(
+            Kind.NOT_RECORDED,
+            "Events missing in the audit log of {subject}: {count}.",
+            "Look at the disk: it is full, or too slow.");
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    private final Kind kind;
+    private final String text;
+    private final String advice;
+    private final String consoleText;
+    private final String consoleAdvice;
+
+    Reason(Kind kind, String text, String advice) {
+        this(kind, text, advice, advice);
+    }
+
+    /** {@code consoleAdvice} names a screen where {@code advice} names an HTTP call. */
+    Reason(Kind kind, String text, String advice, String consoleAdvice) {
+        this.kind = kind;
+        this.text = text.replace("[", "").replace("]", "");
+        this.advice = advice;
+        this.consoleText = text.replaceAll("\\[.*?]", "");
+        this.consoleAdvice = consoleAdvice;
+    }
+
+    public String externalName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public String consoleText() {
+        return consoleText;
+    }
+
+    public String consoleAdvice() {
+        return consoleAdvice;
+    }
+
+    public Problem critical(String subject) {
+        return critical(subject, Map.of());
+    }
+
+    public Problem critical(String subject, Map<String, ?> values) {
+        return problem(Severity.CRITICAL, subject, values);
+    }
+
+    public Problem warning(String subject) {
+        return warning(subject, Map.of());
+    }
+
+    public Problem warning(String subject, Map<String, ?> values) {
+        return problem(Severity.WARNING, subject, values);
+    }
+
+    public Problem notice(String subject, Map<String, ?> values) {
+        return problem(Severity.NOTICE, subject, values);
+    }
+
+    /**
+     * Fills in the sentences. A {@link ServiceKey} is sent as its three names.
+     *
+     * @throws IllegalArgumentException if a sentence needs a value that is not given
+     */
+    public Problem problem(Severity severity, String subject, Map<String, ?> values) {
+        Map<String, String> sent = new HashMap<>();
+        values.forEach((name, value) -> {
+            if (value instanceof ServiceKey service) {
+                sent.put("namespaceId", service.namespace());
+                sent.put("groupName", service.group());
+                sent.put("serviceName", service.name());
+            } else if (!isInBrackets("{" + name + "}")) {
+                sent.put(name, String.valueOf(value));
+            }
+        });
+        return new Problem(
+                kind,
+                severity,
+                subject,
+                fill(text, subject, values),
+                fill(advice, subject, values),
+                0,
+                externalName(),
+                sent);
+    }
+
+    private boolean isInBrackets(String placeholder) {
+        return text.contains(placeholder) && !consoleText.contains(placeholder);
+    }
+
+    private String fill(String sentence, String subject, Map<String, ?> values) {
+        return PLACEHOLDER
+                .matcher(sentence)
+                .replaceAll(found -> Matcher.quoteReplacement(format(found.group(1), subject, values)));
+    }
+
+    /** The console has the same cases, in the reader's language and time zone. */
+    private String format(String name, String subject, Map<String, ?> values) {
+        return switch (name) {
+            case "subject" -> subject;
+            case "endsMillis" ->
+                Instant.ofEpochMilli(Long.parseLong(value(name, values))).toString();
+            case "addresses" -> {
+                String listed = value(name, values);
+                boolean more = Long.parseLong(value("count", values)) > listed.split(", ", -1).length;
+                yield more ? listed + " and others" : listed;
+            }
+            default -> value(name, values);
+        };
+    }
+
+    private String value(String name, Map<String, ?> values) {
+        Object value = values.get(name);
+        if (value == null) {
+            throw new IllegalArgumentException(
+                    "values of " + this + ": " + values.keySet() + " (expected: also " + name + ")");
+        }
+        return value.toString();
+    }
+}
