@@ -44,6 +44,10 @@ final class Features {
         }
     }
 
+    void beforeServing() {
+        all.forEach(Feature::beforeServing);
+    }
+
     /** Idempotent. */
     void stop(StopSteps steps) {
         while (!running.isEmpty()) {

@@ -432,6 +432,7 @@ final class RegistryNode {
         }
         openGrpc();
         state.awaitLoaded(loaded);
+        features.beforeServing();
         serve();
         closers.push(this::migrateClients);
     }

@@ -29,6 +29,9 @@ public interface Feature {
     /** Called before the ports open, while the state still loads. See {@code Discovery.isReady}. */
     default void start() throws IOException {}
 
+    /** Called once the state has loaded. Clients are refused until it returns, so any wait must be short and bounded. */
+    default void beforeServing() {}
+
     /**
      * Called once, in the reverse order of the list: after the clients have moved and before the HTTP port closes. Also
      * called if the node's start failed, even before this feature had started.
