@@ -92,7 +92,9 @@ class LoginTest {
         if (!up || login && !takesLogins) {
             status = 503;
         } else if (!login) {
-            boolean taken = String.valueOf(exchange.getRequestURI().getQuery()).contains("accessToken=" + token);
+            boolean taken =
+                    ("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))
+                            && !exchange.getRequestURI().toString().contains("accessToken");
             status = taken ? 200 : 403;
             refusals.addAndGet(taken ? 0 : 1);
             body = taken ? "{\"code\":10200}" : "no right";

@@ -185,6 +185,11 @@ public final class TokenSource {
         return token == null ? Map.of() : Map.of(TOKEN, token);
     }
 
+    /** Returns the token for an HTTP call, or null. */
+    public @Nullable String bearer() {
+        return parameters().get(TOKEN);
+    }
+
     /** Whether any subject was denied and has not been granted since. */
     public boolean hasDenials() {
         return !refused.isEmpty();

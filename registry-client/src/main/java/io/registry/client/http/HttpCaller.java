@@ -60,6 +60,7 @@ public final class HttpCaller {
             String method,
             String pathAndQuery,
             @Nullable String form,
+            @Nullable String bearer,
             boolean login,
             CompletableFuture<HttpAnswer> result) {}
 
@@ -133,14 +134,27 @@ public final class HttpCaller {
      */
     public CompletableFuture<HttpAnswer> call(
             Turn turn, String method, String path, Map<String, String> query, @Nullable Map<String, String> form) {
+        return call(turn, method, path, query, form, null);
+    }
+
+    /** Queues a call with a token, or null. It travels in a header, because servers log their URLs. */
+    public CompletableFuture<HttpAnswer> call(
+            Turn turn,
+            String method,
+            String path,
+            Map<String, String> query,
+            @Nullable Map<String, String> form,
+            @Nullable String bearer) {
         String body = form == null ? null : encoded(form);
-        return queue(turn, new QueuedCall(method, path + queryString(query), body, false, new CompletableFuture<>()));
+        return queue(
+                turn,
+                new QueuedCall(method, path + queryString(query), body, bearer, false, new CompletableFuture<>()));
     }
 
     /** Queues a login; see {@link #call}. */
     public CompletableFuture<HttpAnswer> login(String path, Map<String, String> query, Map<String, String> form) {
         String target = path + queryString(query);
-        return queue(Turn.FIRST, new QueuedCall("POST", target, encoded(form), true, new CompletableFuture<>()));
+        return queue(Turn.FIRST, new QueuedCall("POST", target, encoded(form), null, true, new CompletableFuture<>()));
     }
 
     private CompletableFuture<HttpAnswer> queue(Turn turn, QueuedCall call) {
@@ -258,7 +272,8 @@ public final class HttpCaller {
                     server.url() + call.pathAndQuery,
                     call.form,
                     max,
-                    contexts == null ? null : contexts::http));
+                    contexts == null ? null : contexts::http,
+                    call.bearer));
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -195,10 +195,8 @@ final class HttpNaming {
             return;
         }
         Map<String, String> token = tokens.parameters();
-        Map<String, String> all = new LinkedHashMap<>(query);
-        all.putAll(token);
         String subject = method + " " + path + " " + query.get("serviceName");
-        CompletableFuture<HttpAnswer> sent = http.call(turn, method, contextPath + path, all, form);
+        CompletableFuture<HttpAnswer> sent = http.call(turn, method, contextPath + path, query, form, tokens.bearer());
         Outcome.givesUp(answered, sent);
         Outcome.of(sent, (answer, failure) -> {
             if (failure != null) {

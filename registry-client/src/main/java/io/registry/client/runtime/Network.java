@@ -24,13 +24,26 @@ public interface Network {
      * @param form the form-encoded body, or null
      * @param max the connect timeout and the read timeout
      * @param tls supplies sockets for {@code https}; null for the JVM's defaults
+     * @param bearer the token for the header {@code Authorization}, or null
      */
     record HttpCall(
             String method,
             String url,
             @Nullable String form,
             Duration max,
-            @Nullable Callable<SSLSocketFactory> tls) {}
+            @Nullable Callable<SSLSocketFactory> tls,
+            @Nullable String bearer) {
+
+        /** A request without a token. */
+        public HttpCall(
+                String method,
+                String url,
+                @Nullable String form,
+                Duration max,
+                @Nullable Callable<SSLSocketFactory> tls) {
+            this(method, url, form, max, tls, null);
+        }
+    }
 
     /**
      * An HTTP response.

@@ -96,6 +96,9 @@ final class Sockets implements Network {
             connection.setRequestProperty("User-Agent", ClientVersion.TEXT);
             connection.setRequestProperty("Client-Version", ClientVersion.TEXT);
             connection.setRequestProperty("Connection", "close");
+            if (call.bearer() != null) {
+                connection.setRequestProperty("Authorization", "Bearer " + call.bearer());
+            }
             String form = call.form();
             if (form != null) {
                 byte[] bytes = form.getBytes(StandardCharsets.UTF_8);

@@ -408,7 +408,7 @@ final class SimServer {
                     ? httpAnswer(500, "later")
                     : httpAnswer(200, "{\"accessToken\":\"" + token + "\",\"tokenTtl\":" + access.tokenSeconds() + "}");
         }
-        String denial = access.denial(params.get("accessToken"));
+        String denial = access.denial(call.bearer());
         if (denial != null) {
             return httpAnswer(403, denial);
         }

@@ -10,7 +10,6 @@ import io.registry.client.tls.TlsContexts;
 import io.registry.server.codec.UntrustedText;
 import java.net.HttpURLConnection;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,9 +50,7 @@ final class Login {
         Object subject = List.of(path, query);
         return tokens.settled().thenCompose(settled -> {
             Map<String, String> token = tokens.parameters();
-            Map<String, String> all = new LinkedHashMap<>(query);
-            all.putAll(token);
-            return http.call(HttpCaller.Turn.LAST, "GET", config.contextPath() + path, all, null)
+            return http.call(HttpCaller.Turn.LAST, "GET", config.contextPath() + path, query, null, tokens.bearer())
                     .thenCompose(answer -> {
                         if (answer.status() != HttpURLConnection.HTTP_FORBIDDEN) {
                             tokens.granted(subject);
