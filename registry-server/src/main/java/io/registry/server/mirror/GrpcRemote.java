@@ -46,7 +46,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One namespace's connection to the other side. Each needs its own, because a push does not name its namespace.
+ * A connection to the other side. Each namespace needs its own, because a push does not name its namespace.
  *
  * <p><b>Threading</b>: on the client loop.
  */
@@ -66,6 +66,8 @@ final class GrpcRemote implements Remote {
     private static final Duration RETURN_AFTER = Duration.ofSeconds(30);
 
     private final String namespace;
+    private final ClientRuntime runtime;
+    private final GrpcConfig config;
     private final ClientLoop loop;
     private final Login login;
     private final GrpcClient client;
@@ -81,6 +83,8 @@ final class GrpcRemote implements Remote {
 
     GrpcRemote(ClientRuntime runtime, GrpcConfig config, ServerList servers, Login login, String namespace) {
         this.namespace = namespace;
+        this.runtime = runtime;
+        this.config = config;
         this.loop = runtime.loop();
         this.login = login;
         this.client = new GrpcClient(runtime, config, servers, KnownHosts.none(), new Events(), new ClientCounters());
@@ -100,18 +104,28 @@ final class GrpcRemote implements Remote {
         return new GrpcConfig(portOffset, MESSAGE_BYTES_MAX, REQUEST_MAX, IDLE_MAX, "", tls, labels);
     }
 
-    void start(Listener events) {
+    @Override
+    public Remote sibling() {
+        ServerAddress server =
+                Objects.requireNonNull(connection, "not connected").server();
+        return new GrpcRemote(runtime, config, new ServerList(List.of(server), 0), login, namespace);
+    }
+
+    @Override
+    public void start(Listener events) {
         listener = events;
         client.start(null);
     }
 
-    void close() {
+    @Override
+    public void close() {
         client.close();
         checkConnection();
     }
 
-    /** Notices a lost connection, and cuts the client's backoff short: a mirror is no crowd that must be spread. */
-    void tick() {
+    /** Also cuts the client's backoff short: a mirror is no crowd that must be spread. */
+    @Override
+    public void tick() {
         checkConnection();
         client.retryAfter(RETRY);
     }
@@ -216,8 +230,7 @@ final class GrpcRemote implements Remote {
         });
     }
 
-    @Override
-    public void reconnect(String cause) {
+    private void reconnect(String cause) {
         if (connection != null) {
             client.replace(connection, cause);
             checkConnection();

@@ -57,6 +57,12 @@ final class LocalMember implements Local {
         return readiness.isBehind();
     }
 
+    /** Any thread may call this. */
+    boolean hasCopies() {
+        return discovery.services(null).stream()
+                .anyMatch(view -> !view.publishedBy(MirrorIds::isImports).isEmpty());
+    }
+
     List<ServiceKey> services() {
         return discovery.services(null).stream().map(ServiceView::key).toList();
     }

@@ -57,13 +57,16 @@ final class Mirror {
     private static final Logger LOG = LoggerFactory.getLogger(Mirror.class);
 
     private static final Duration TICK = Duration.ofMillis(500);
-    private static final Duration WAIT_FOR_START = Duration.ofMillis(50);
+    private static final Duration FIRST_IMPORT_POLL = Duration.ofMillis(50);
     private static final Duration LISTING_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration SPREAD_INTERVAL = Duration.ofSeconds(2);
 
     /** Changes here are gathered, since each of them sends a whole batch. */
     private static final Duration GATHER = Duration.ofMillis(50);
+
+    /** Shorter than the heartbeat timeout, which runs for restored instances meanwhile. */
+    private static final Duration FIRST_IMPORT_MAX = Duration.ofSeconds(10);
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(1);
 
@@ -103,6 +106,7 @@ final class Mirror {
     private final Set<ServiceKey> changes = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean gathering = new AtomicBoolean();
+    private final CompletableFuture<Boolean> firstImport = new CompletableFuture<>();
     private volatile boolean running;
     private volatile MirrorStatus status = MirrorStatus.NONE;
     private volatile List<String> current = List.of();
@@ -158,9 +162,24 @@ final class Mirror {
         return local.isServing() && !local.isBehind();
     }
 
-    /** Begins as soon as the member serves clients. */
+    /**
+     * Starts the mirror. Unless a snapshot or another member has brought copies, it waits for the first import, or
+     * consumers would get empty lists. An other side that cannot be listed is not waited for.
+     */
     void start() {
+        boolean waits = config.imports() && !local.hasCopies();
         loop.execute(this::begin);
+        try {
+            if (waits) {
+                loop.await(firstImport, FIRST_IMPORT_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("the mirror has not read the other side yet, serving without its instances until it has");
+        } finally {
+            firstImport.complete(false);
+        }
     }
 
     /** Takes note of a change here. */
@@ -194,10 +213,6 @@ final class Mirror {
 
     private void begin() {
         if (closed) {
-            return;
-        }
-        if (!local.isServing()) {
-            loop.after(WAIT_FOR_START, this::begin);
             return;
         }
         LOG.info("mirror started: {}", config);
@@ -317,7 +332,21 @@ final class Mirror {
                 }
             });
             noteListing(result.failure);
+            watchFirstImport(result.services.keySet());
         });
+    }
+
+    private void watchFirstImport(Set<String> listed) {
+        if (firstImport.isDone()) {
+            return;
+        }
+        if (listed.stream()
+                .map(links::get)
+                .allMatch(link -> link == null || link.mirror().hasImported())) {
+            firstImport.complete(true);
+        } else {
+            loop.after(FIRST_IMPORT_POLL, () -> watchFirstImport(listed));
+        }
     }
 
     private void noteListing(@Nullable RegistryException failure) {

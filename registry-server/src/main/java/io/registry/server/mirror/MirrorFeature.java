@@ -75,7 +75,7 @@ public final class MirrorFeature implements Feature {
     }
 
     @Override
-    public void start() {
+    public void beforeServing() {
         if (mirror != null) {
             mirror.start();
         }

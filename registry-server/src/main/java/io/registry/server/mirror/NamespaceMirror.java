@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mirrors the services of one namespace over one connection. It gives them their turns, as far as the connection has
- * room, and knows whether its imports are complete.
+ * Mirrors the services of one namespace. It gives them their turns, as far as the connection for their
+ * subscriptions has room, and knows whether its imports are complete. The {@link ExportConnections} end with that one.
  *
  * <p><b>Threading</b>: on the client loop.
  */
@@ -36,7 +36,7 @@ final class NamespaceMirror implements Remote.Listener {
     private static final long LISTING_AGE_MAX_MILLIS = 15_000;
 
     /** The time for the last writes to be answered, and for the other side's servers to exchange them. */
-    private static final long ESTABLISHED_AFTER_MILLIS = 3_000;
+    static final long ESTABLISHED_AFTER_MILLIS = 3_000;
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -58,6 +58,7 @@ final class NamespaceMirror implements Remote.Listener {
     private final String namespace;
     private final Shared shared;
     private final Remote remote;
+    private final ExportConnections connections;
     private final ServiceMirror.Shared forServices;
     private final Map<ServiceKey, ServiceMirror> services = new HashMap<>();
 
@@ -81,6 +82,7 @@ final class NamespaceMirror implements Remote.Listener {
         this.namespace = namespace;
         this.shared = shared;
         this.remote = remote;
+        this.connections = new ExportConnections(remote, shared.totals(), shared.nowMillis());
         this.sinceWallMillis = shared.wallMillis().getAsLong();
         this.forServices = new ServiceMirror.Shared(
                 shared.config(),
@@ -88,6 +90,7 @@ final class NamespaceMirror implements Remote.Listener {
                 shared.config().source(namespace),
                 shared.local(),
                 remote,
+                connections,
                 shared.totals(),
                 shared.nowMillis(),
                 this::wake);
@@ -128,6 +131,7 @@ final class NamespaceMirror implements Remote.Listener {
     @Override
     public void lost() {
         enter(State.CUT);
+        connections.close();
         services.values().forEach(ServiceMirror::lost);
     }
 
@@ -178,22 +182,23 @@ final class NamespaceMirror implements Remote.Listener {
     void tick() {
         long nowMillis = shared.nowMillis().getAsLong();
         boolean complete = true;
-        boolean stuck = false;
+        connections.tick();
         for (Iterator<ServiceMirror> all = services.values().iterator(); all.hasNext(); ) {
             ServiceMirror service = all.next();
             if (service.isUnused()) {
                 all.remove();
                 woken.remove(service);
+                connections.release(service);
                 sending.remove(service);
                 continue;
             }
             complete &= service.isComplete();
-            stuck |= service.exports().isStuck(nowMillis);
+            if (service.exports().isStuck(nowMillis)) {
+                connections.retire(service, "a withdrawal keeps failing");
+            }
             service.tick(nowMillis);
         }
-        if (stuck) {
-            remote.reconnect("a withdrawal keeps failing");
-        } else if (isConnected()) {
+        if (isConnected()) {
             settle(complete, nowMillis);
         }
     }
@@ -216,6 +221,11 @@ final class NamespaceMirror implements Remote.Listener {
     /** Returns whether this member's imports are all that the other side has. */
     boolean isCurrent() {
         return state == State.CURRENT;
+    }
+
+    /** Returns whether the list of every known service has come and is written here. */
+    boolean hasImported() {
+        return services.values().stream().allMatch(ServiceMirror::isComplete);
     }
 
     /** Returns how many copies the other side has accepted. */

@@ -22,11 +22,21 @@ interface Remote {
         void lost();
 
         /** Returns whether the list is kept, so that a delta may refer to it. */
-        boolean pushed(ServiceKey service, WireService list);
+        default boolean pushed(ServiceKey service, WireService list) {
+            return false;
+        }
 
         /** The list of a subscribed service has become too large to be pushed. */
-        void withheld(ServiceKey service, RegistryException cause);
+        default void withheld(ServiceKey service, RegistryException cause) {}
     }
+
+    /** Connects, and reconnects until {@link #close}. */
+    void start(Listener listener);
+
+    /** Notices a lost connection. */
+    void tick();
+
+    void close();
 
     /** Returns whether there is a connection that can take another request. */
     boolean hasRoom();
@@ -44,6 +54,6 @@ interface Remote {
     /** Sends a write. One without an answer ends the connection, since it might overtake the next. */
     void write(ServiceKey service, ServiceExport.Write write, Runnable done, Consumer<RegistryException> failed);
 
-    /** Ends the connection and makes a new one. */
-    void reconnect(String cause);
+    /** Returns a further, unstarted link to the server of the present connection. */
+    Remote sibling();
 }

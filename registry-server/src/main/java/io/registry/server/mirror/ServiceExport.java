@@ -37,17 +37,17 @@ final class ServiceExport {
     /** After so many copies in a row, smallest first, the cause is taken to apply to all further additions. */
     static final int REJECTIONS_IN_A_ROW = 32;
 
-    /** Nacos's clients take pushes of 10 MiB, which also carry the service's other instances. */
-    static final long BATCH_BYTES_MAX = 8 << 20;
+    /** The most that one connection may carry. Nacos replicates its JSON as Base64, in a message of at most 10 MiB. */
+    static final long BYTES_MAX = 7 << 20;
 
-    /** About the JSON of an instance without its id and metadata. */
-    private static final int INSTANCE_BYTES = 300;
+    /** More than Nacos's JSON of an instance or a service, without its texts. */
+    private static final int FRAME_BYTES = 250;
 
     /**
      * A request.
      *
      * @param batch empty to deregister
-     * @param named what a deregistration names, although it removes the whole batch
+     * @param named what a deregistration names, although it removes the whole batch. Nacos checks it all the same
      */
     record Write(List<Instance> batch, Instance named) {}
 
@@ -61,7 +61,13 @@ final class ServiceExport {
     }
 
     /** A write that awaits its answer. {@code tried} are the first of the {@code untried} copies. */
-    private record Attempt(Map<InstanceKey, Instance> batch, List<Instance> tried, List<Instance> untried) {}
+    private record Attempt(Map<InstanceKey, Instance> batch, List<Instance> tried, List<Instance> untried) {
+
+        @Nullable
+        Instance first() {
+            return batch.values().stream().findFirst().orElse(null);
+        }
+    }
 
     private final ServiceKey service;
     private final Map<InstanceKey, Rejection> rejected = new HashMap<>();
@@ -70,7 +76,7 @@ final class ServiceExport {
     private @Nullable Attempt attempt;
     private @Nullable Failure failure;
 
-    /** A copy that was sent; null if the other side certainly has none. */
+    /** A copy that the other side has, or may have; null if it certainly has none. */
     private @Nullable Instance named;
 
     /** Whether a failed write may have been applied. */
@@ -79,6 +85,10 @@ final class ServiceExport {
     /** How many untried copies the next batch may have. */
     private int step = Integer.MAX_VALUE;
 
+    /** The most that the other side may hold now. */
+    private long heldBytes;
+
+    private boolean caughtUp;
     private int inARow;
     private long dueMillis = Long.MAX_VALUE;
 
@@ -103,6 +113,7 @@ final class ServiceExport {
         }
         if (failure != null && nowMillis < failure.retryMillis()) {
             dueMillis = failure.retryMillis();
+            caughtUp |= failure.refusal().reason() != Reason.FAILED;
             return null;
         }
         rejected.values()
@@ -119,11 +130,11 @@ final class ServiceExport {
             failure = null;
             step = Integer.MAX_VALUE;
             inARow = 0;
+            caughtUp = true;
             return null;
         }
-        named = any;
         attempt = planned;
-        return new Write(batch, any);
+        return new Write(batch, any.with(1, true, Map.of()));
     }
 
     private Attempt plan(long nowMillis) {
@@ -140,12 +151,13 @@ final class ServiceExport {
                 }
             }
         });
-        untried.sort(Comparator.comparingLong(ServiceExport::bytes).thenComparing(Instance::key));
+        untried.sort(Comparator.comparingLong((Instance copy) -> Names.metadataLength(copy.metadata()))
+                .thenComparing(Instance::key));
         if (failure != null && hasStaleCopy()) {
             // The cause may be a limit, which must not hold up the changes and withdrawals.
             untried.removeIf(copy -> !accepted.containsKey(copy.key()));
         }
-        long bytes = batch.values().stream().mapToLong(ServiceExport::bytes).sum();
+        long bytes = bytes(batch);
         List<Instance> tried = new ArrayList<>();
         for (Instance copy : untried) {
             if (tried.size() == step) {
@@ -153,8 +165,8 @@ final class ServiceExport {
             }
             Instance before = batch.remove(copy.key());
             bytes -= before == null ? 0 : bytes(before);
-            if (bytes + bytes(copy) > BATCH_BYTES_MAX) {
-                reject(copy, Reason.LIMIT, "the service's copies exceed " + BATCH_BYTES_MAX + " bytes", nowMillis);
+            if (bytes + bytes(copy) > BYTES_MAX) {
+                reject(copy, Reason.LIMIT, "the service's copies exceed " + BYTES_MAX + " bytes", nowMillis);
             } else {
                 bytes += bytes(copy);
                 batch.put(copy.key(), copy);
@@ -164,8 +176,41 @@ final class ServiceExport {
         return new Attempt(batch, tried, untried);
     }
 
+    /** Returns the most that this service takes of its connection, before or after the next write. */
+    long bytes() {
+        long next = 0;
+        for (Instance copy : wanted.values()) {
+            Instance before = accepted.getOrDefault(copy.key(), copy);
+            next += before.equals(copy) ? bytes(copy) : Math.max(bytes(copy), bytes(before));
+        }
+        return FRAME_BYTES + bytes(service.fullName()) + Math.max(heldBytes, Math.min(next, BYTES_MAX));
+    }
+
+    private static long bytes(Map<InstanceKey, Instance> batch) {
+        return batch.values().stream().mapToLong(ServiceExport::bytes).sum();
+    }
+
+    /** Nacos repeats the address and the cluster in an id of its own. */
     private static long bytes(Instance copy) {
-        return INSTANCE_BYTES + 2L * copy.id().length() + Names.metadataLength(copy.metadata());
+        long bytes = FRAME_BYTES + bytes(copy.id()) + 2 * (bytes(copy.ip()) + bytes(copy.cluster()));
+        for (Map.Entry<String, String> each : copy.metadata().entrySet()) {
+            bytes += bytes(each.getKey()) + bytes(each.getValue());
+        }
+        return bytes;
+    }
+
+    /** Returns at least the size as JSON in UTF-8, with escapes, quotes and a separator. */
+    private static long bytes(String text) {
+        long bytes = 3;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || Character.isSurrogate(c)) {
+                bytes += 6;
+            } else {
+                bytes += c > '~' ? 3 : c == '"' || c == '\\' ? 2 : 1;
+            }
+        }
+        return bytes;
     }
 
     private boolean hasStaleCopy() {
@@ -177,7 +222,8 @@ final class ServiceExport {
     void accepted() {
         Attempt done = end();
         accepted = done.batch();
-        named = accepted.isEmpty() ? null : named;
+        named = done.first();
+        heldBytes = bytes(accepted);
         uncertain = false;
         failure = null;
         if (!done.tried().isEmpty()) {
@@ -213,8 +259,12 @@ final class ServiceExport {
 
     /** Reports any other answer. After {@link Reason#FAILED} the write may have been applied. */
     void failed(Reason reason, String message, long nowMillis) {
-        var unused = end();
-        uncertain |= reason == Reason.FAILED;
+        Attempt done = end();
+        if (reason == Reason.FAILED) {
+            uncertain = true;
+            named = named == null ? done.first() : named;
+            heldBytes = Math.max(heldBytes, bytes(done.batch()));
+        }
         fail(reason, message, nowMillis);
     }
 
@@ -240,7 +290,12 @@ final class ServiceExport {
     boolean isStuck(long nowMillis) {
         return failure != null
                 && nowMillis - failure.sinceMillis() >= STUCK_AFTER.toMillis()
-                && !wanted.keySet().containsAll(accepted.keySet());
+                && (!wanted.keySet().containsAll(accepted.keySet()) || (uncertain && wanted.isEmpty()));
+    }
+
+    /** Returns whether there has been a moment at which the other side had all that it takes. */
+    boolean hasCaughtUp() {
+        return caughtUp;
     }
 
     boolean isWriting() {

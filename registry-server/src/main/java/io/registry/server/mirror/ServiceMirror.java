@@ -40,6 +40,7 @@ final class ServiceMirror implements RemoteList.Listener {
             String source,
             Local local,
             Remote remote,
+            ExportConnections connections,
             Totals totals,
             LongSupplier nowMillis,
             Consumer<ServiceMirror> wake) {}
@@ -97,6 +98,11 @@ final class ServiceMirror implements RemoteList.Listener {
     void lost() {
         list.close();
         list = new RemoteList(key, shared.remote(), shared.totals(), shared.nowMillis(), this);
+        wake();
+    }
+
+    /** Starts the export anew, for another connection. */
+    void exportAgain() {
         exports = new ServiceExport(key);
         changedHere();
     }
@@ -197,24 +203,39 @@ final class ServiceMirror implements RemoteList.Listener {
             exportsChanged = false;
             exports.want(overlap.filter(shared.local().exports(key), healthyThere, now()));
         }
-        ServiceExport.Write write = exports.next(now());
-        if (write != null) {
-            shared.totals().writes++;
-            shared.remote().write(key, write, this::written, this::notWritten);
+        if (!exports.isEmpty()) {
+            shared.connections().enqueue(this);
+        } else if (shared.connections().release(this)) {
+            exports = new ServiceExport(key);
         }
     }
 
-    private void written() {
-        exports.accepted();
+    /** Sends the next write, if there is one. Its answer may come after the connection was retired. */
+    void write(Remote connection) {
+        ServiceExport export = exports;
+        ServiceExport.Write write = export.next(now());
+        if (write != null) {
+            shared.totals().writes++;
+            connection.write(key, write, () -> written(export), cause -> notWritten(export, cause));
+        }
+    }
+
+    /** Returns whether the other side has all that it takes, since {@link #exportAgain}. */
+    boolean isExported() {
+        return exports.hasCaughtUp() || (exports.isEmpty() && (!exportsChanged || !isWanted()));
+    }
+
+    private void written(ServiceExport export) {
+        export.accepted();
         wake();
     }
 
-    private void notWritten(RegistryException cause) {
+    private void notWritten(ServiceExport export, RegistryException cause) {
         shared.totals().refusedWrites++;
         if (cause.code() == ErrorCode.INVALID_PARAMETER || cause.code() == ErrorCode.OVER_LIMIT) {
-            exports.rejected(reason(cause), message(cause), now());
+            export.rejected(reason(cause), message(cause), now());
         } else {
-            exports.failed(reason(cause), message(cause), now());
+            export.failed(reason(cause), message(cause), now());
         }
         wake();
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServicePoller {
 
-    /** Each namespace takes a connection. */
+    /** Each namespace takes connections of its own. */
     static final int NAMESPACES_MAX = 200;
 
     /** Also the page size: Nacos changes the order of its services between pages. */

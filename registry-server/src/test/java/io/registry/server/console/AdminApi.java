@@ -54,7 +54,7 @@ public record AdminApi(TestServer server, String authorization) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    HttpResponse<String> exchange(String method, String path) {
+    public HttpResponse<String> exchange(String method, String path) {
         return HTTP.sendAsync(request(method, path), HttpResponse.BodyHandlers.ofString())
                 .join();
     }

@@ -3,6 +3,8 @@ package io.registry.server.mirror;
 import static io.registry.server.testkit.nacos.Application.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.console.AdminApi;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.nacos.Application;
@@ -11,10 +13,12 @@ import io.registry.server.testkit.nacos.StandIn;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,6 +28,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 @SuppressWarnings("NullAway.Init")
 class BesideNacosTest {
+
+    private static final Duration SOON = Duration.ofMinutes(1);
 
     private static Nacos nacos;
     private static TestServer server;
@@ -131,6 +137,58 @@ class BesideNacosTest {
         here.register(service, "127.0.4.1", "127.0.4.2");
         there.await(service, "copy of 127.0.4.1", "copy of 127.0.4.2", "127.0.5.1");
         assertThat(there.lists(service)).allMatch(list -> list.contains("copy of 127.0.4.1"));
+    }
+
+    @Test
+    void withdrawalBesideARefusedInstanceKeepsTheConnection() {
+        registerOnBothSides();
+        AdminApi api = AdminApi.of(server);
+        String failures = metric(api, "write_failures_total");
+        ObjectNode wordy = instance("127.0.4.0");
+        wordy.putObject("metadata").put("text", "x".repeat(1100));
+        here.register(service, List.of(wordy, instance("127.0.4.1")));
+        Await.until(
+                "the refusal", SOON, () -> !metric(api, "write_failures_total").equals(failures));
+        String connections = metric(api, "connections_total");
+
+        here.register(service, List.of(wordy));
+
+        there.await(service, "127.0.5.1");
+        assertThat(metric(api, "connections_total")).isEqualTo(connections);
+    }
+
+    private static String metric(AdminApi api, String name) {
+        return api.exchange("GET", "../actuator/prometheus")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("registry_mirror_" + name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    @Tag("long")
+    void copiesBeyondOneReplicationMessageReachTheOtherNode() {
+        List<ObjectNode> instances = IntStream.rangeClosed(1, 100)
+                .mapToObj(host -> instance("127.0.4." + host))
+                .toList();
+        instances.forEach(each -> each.putObject("metadata").put("text", "订".repeat(1000)));
+        List<String> services =
+                IntStream.range(0, 28).mapToObj(number -> service + number).toList();
+
+        services.forEach(each -> here.register(each, instances));
+
+        services.forEach(each -> Await.until(each, SOON, () -> there.count(each) == instances.size()));
+    }
+
+    @Test
+    void startingServerHasTheImportsInItsFirstAnswer() {
+        registerOnBothSides();
+
+        try (TestServer started = TestServer.start(nacos.mirrorOptions(1));
+                Application consumer = Application.at(started.port())) {
+            assertThat(consumer.count(service)).isEqualTo(1);
+        }
     }
 
     @Test

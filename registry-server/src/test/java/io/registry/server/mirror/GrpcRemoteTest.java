@@ -2,12 +2,9 @@ package io.registry.server.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.api.error.RegistryException;
-import io.registry.api.model.ServiceKey;
 import io.registry.client.runtime.ClientThreads;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
-import io.registry.proto.payload.WireService;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.SharedServer;
@@ -91,13 +88,5 @@ class GrpcRemoteTest {
 
         @Override
         public void lost() {}
-
-        @Override
-        public boolean pushed(ServiceKey service, WireService list) {
-            return false;
-        }
-
-        @Override
-        public void withheld(ServiceKey service, RegistryException cause) {}
     }
 }

@@ -17,11 +17,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** One namespace between two sides whose answers the test gives by hand, in any order. */
@@ -31,6 +34,8 @@ class NamespaceMirrorTest {
     private static final Instance OURS = Instance.of("10.0.1.1", 80);
     private static final Instance FIRST = Instance.of("10.0.2.1", 80);
     private static final Instance SECOND = Instance.of("10.0.2.2", 80);
+    private static final ServiceKey PAYMENTS = new ServiceKey("public", "G", "payments");
+    private static final List<Instance> LARGE = List.of(OURS.with(1, true, Map.of("text", "x".repeat(4 << 20))));
     private static final Duration SETTLE = Duration.ofSeconds(5);
     private static final int LIST_BYTES_MAX = 1_000;
 
@@ -180,6 +185,63 @@ class NamespaceMirrorTest {
         assertThat(here.imported).isEqualTo(copies(FIRST));
     }
 
+    @Test
+    void deniedWithdrawalEndsItsConnectionWithoutAGapInOtherServices() {
+        here.registered = List.of(OURS);
+        connect();
+        export(PAYMENTS, List.of(OURS));
+
+        there.denied = Set.of(ORDERS);
+        export(ORDERS, List.of());
+        pass(ServiceExport.STUCK_AFTER.plusSeconds(5));
+
+        assertThat(there.gone).containsExactly(ORDERS);
+        assertThat(there.siblings)
+                .extracting(each -> each.held)
+                .containsExactly(Map.of(PAYMENTS, Copies.of(PAYMENTS, List.of(OURS))));
+    }
+
+    @Test
+    void servicesThatOutgrowAConnectionAreDividedWithoutAGap() {
+        connect();
+        export(ORDERS, List.of(OURS));
+        export(PAYMENTS, List.of(OURS));
+        assertThat(there.siblings).hasSize(1);
+
+        export(ORDERS, LARGE);
+        export(PAYMENTS, LARGE);
+        pass(SETTLE);
+
+        assertThat(there.gone).isEmpty();
+        assertThat(there.siblings)
+                .extracting(each -> each.held.keySet())
+                .containsExactlyInAnyOrder(Set.of(ORDERS), Set.of(PAYMENTS));
+        export(PAYMENTS, List.of());
+        pass(SETTLE);
+        assertThat(there.siblings).hasSize(1);
+    }
+
+    @Test
+    void lostExportConnectionResendsOnlyItsOwnServices() {
+        connect();
+        export(ORDERS, LARGE);
+        export(PAYMENTS, List.of(OURS));
+        there.written.clear();
+
+        Objects.requireNonNull(there.siblings.get(1).listener).lost();
+        run();
+
+        assertThat(there.written).containsExactly(Copies.of(PAYMENTS, List.of(OURS)));
+        mirror.lost();
+        assertThat(there.siblings).isEmpty();
+    }
+
+    private void export(ServiceKey service, List<Instance> instances) {
+        here.byService.put(service, instances);
+        mirror.changedHere(service);
+        run();
+    }
+
     private NamespaceMirror mirror(Direction direction) {
         MirrorConfig config = new MirrorConfig(
                 List.of(ServerAddress.parse("127.0.0.1")),
@@ -246,6 +308,7 @@ class NamespaceMirrorTest {
 
     private final class Here implements Local {
 
+        final Map<ServiceKey, List<Instance>> byService = new HashMap<>();
         List<Instance> registered = List.of();
         List<Instance> imported = List.of();
         int writes;
@@ -258,12 +321,12 @@ class NamespaceMirrorTest {
 
         @Override
         public boolean hasInstances(ServiceKey service) {
-            return !registered.isEmpty() || !imported.isEmpty();
+            return !exports(service).isEmpty() || !imported.isEmpty();
         }
 
         @Override
         public List<Instance> exports(ServiceKey service) {
-            return Copies.of(service, registered);
+            return Copies.of(service, byService.getOrDefault(service, registered));
         }
 
         @Override
@@ -288,6 +351,16 @@ class NamespaceMirrorTest {
         final List<List<Instance>> written = new ArrayList<>();
         Set<ServiceKey> services = Set.of(ORDERS);
         boolean subscribed;
+        Set<ServiceKey> denied = Set.of();
+        final List<There> siblings = new ArrayList<>();
+
+        /** The services that have lost their last copy with a connection. */
+        final List<ServiceKey> gone = new ArrayList<>();
+
+        final Map<ServiceKey, List<Instance>> held = new HashMap<>();
+
+        @Nullable
+        Listener listener;
 
         @Override
         public boolean hasRoom() {
@@ -319,13 +392,35 @@ class NamespaceMirrorTest {
         @Override
         public void write(
                 ServiceKey service, ServiceExport.Write write, Runnable done, Consumer<RegistryException> failed) {
-            written.add(write.batch());
+            if (there.denied.contains(service)) {
+                tasks.add(() -> failed.accept(new RegistryException(ErrorCode.FORBIDDEN, "no permission")));
+                return;
+            }
+            held.put(service, write.batch());
+            there.written.add(write.batch());
             tasks.add(done);
         }
 
         @Override
-        public void reconnect(String cause) {
-            throw new AssertionError(cause);
+        public Remote sibling() {
+            return new There();
+        }
+
+        @Override
+        public void start(Listener events) {
+            listener = events;
+            there.siblings.add(this);
+        }
+
+        @Override
+        public void tick() {}
+
+        @Override
+        public void close() {
+            there.siblings.remove(this);
+            held.keySet().stream()
+                    .filter(service -> there.siblings.stream().noneMatch(other -> other.held.containsKey(service)))
+                    .forEach(there.gone::add);
         }
     }
 }

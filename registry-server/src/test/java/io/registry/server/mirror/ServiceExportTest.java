@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What is sent to a side that replaces and rejects batches as a whole. */
 class ServiceExportTest {
@@ -84,8 +85,18 @@ class ServiceExportTest {
 
         send(instances(1_100).stream().map(each -> each.with(1, true, metadata)).toList());
 
-        assertThat(there.size() * 8_000L).isBetween(7_000_000L, ServiceExport.BATCH_BYTES_MAX);
+        assertThat(there.size() * 8_000L).isBetween(7_000_000L, ServiceExport.BYTES_MAX);
         assertThat(refusals()).hasSize(1_100 - there.size()).allMatch(each -> each.reason() == Reason.LIMIT);
+    }
+
+    @Test
+    void sizeCountsEscapesAndMultiByteCharacters() {
+        for (String character : List.of("x", "\"", "\u0001", "订", "😀")) {
+            Map<String, String> metadata = Map.of("text", character.repeat(500));
+            export.want(List.of(instance(1).with(1, true, metadata)));
+
+            assertThat(export.bytes()).isGreaterThan(JsonMapper.shared().writeValueAsBytes(metadata).length);
+        }
     }
 
     @Test

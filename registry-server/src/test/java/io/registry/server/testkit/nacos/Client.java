@@ -3,7 +3,9 @@ package io.registry.server.testkit.nacos;
 import io.grpc.ServerCall;
 import io.registry.server.testkit.Envelope;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A connection that has sent its setup. */
@@ -11,6 +13,12 @@ final class Client {
 
     /** The clusters that it asked for, by service. */
     final Map<Service, String> subscriptions = new HashMap<>();
+
+    /** The size of each publication as Nacos replicates it. */
+    final Map<Service, Long> bytes = new HashMap<>();
+
+    /** The services in which the other nodes have missed a change. */
+    final Set<Service> unreplicated = new HashSet<>();
 
     final String app;
     final String ip;

@@ -106,9 +106,8 @@ final class GrpcCalls extends HandlerRegistry {
                 List<JsonNode> instances = request.has("instances")
                         ? request.get("instances").valueStream().toList()
                         : List.of(request.required("instance"));
-                if (text(request, "type").equals("deregisterInstance")) {
-                    publications.withdraw(client, service);
-                } else if (!publications.publish(client, service, instances)) {
+                boolean withdraws = text(request, "type").equals("deregisterInstance");
+                if (!publications.write(client, service, instances, withdraws)) {
                     return failure(
                             response,
                             400,

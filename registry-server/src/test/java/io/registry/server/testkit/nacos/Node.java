@@ -123,7 +123,9 @@ final class Node {
     List<ObjectNode> instances(Service service) {
         return pushed.computeIfAbsent(
                 service,
-                key -> publications.instances(key).stream().limit(known).toList());
+                key -> publications.instances(key, clients::containsValue).stream()
+                        .limit(known)
+                        .toList());
     }
 
     void changed(Service service) {

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -15,37 +18,71 @@ final class Publications {
     private static final int METADATA_MAX = 1024;
 
     private final Map<Service, Map<Client, List<ObjectNode>>> services = new LinkedHashMap<>();
+
+    /** What the nodes other than a client's own know. */
+    private final Map<Service, Map<Client, List<ObjectNode>>> replicas = new HashMap<>();
+
     private final Map<Service, Double> thresholds = new HashMap<>();
     private final Map<Map.Entry<Service, String>, ObjectNode> updates = new HashMap<>();
     private final Consumer<Service> changed;
+    private long messageBytesMax = 10 << 20;
     private long writes;
 
     Publications(Consumer<Service> changed) {
         this.changed = changed;
     }
 
-    /** Returns false, and keeps the former publication, if one of the instances has too much metadata. */
-    boolean publish(Client client, Service service, List<JsonNode> instances) {
+    /**
+     * Returns false, and keeps the former publication, if one of the instances has too much metadata. That holds for a
+     * deregistration too, which removes the whole publication whatever it names.
+     */
+    boolean write(Client client, Service service, List<JsonNode> instances, boolean withdraws) {
         writes++;
         if (instances.stream().anyMatch(instance -> metadataLength(instance) > METADATA_MAX)) {
             return false;
         }
-        services.computeIfAbsent(service, key -> new LinkedHashMap<>())
-                .put(
-                        client,
-                        instances.stream().map(sent -> listed(service, sent)).toList());
-        changed.accept(service);
+        if (withdraws) {
+            put(services, service, client, null);
+            client.bytes.remove(service);
+        } else {
+            List<ObjectNode> listed =
+                    instances.stream().map(sent -> listed(service, sent)).toList();
+            put(services, service, client, listed);
+            client.bytes.put(
+                    service,
+                    listed.stream().mapToLong(Publications::replicatedBytes).sum());
+        }
+        client.unreplicated.add(service);
+        replicate(client);
         return true;
     }
 
-    /** Any deregistration removes the whole publication. */
-    void withdraw(Client client, Service service) {
-        writes++;
-        remove(service, client);
+    /** All publications of a client travel as Base64 in one message, which is dropped if it is too long. */
+    private void replicate(Client client) {
+        if (client.bytes.values().stream().mapToLong(Long::longValue).sum() * 4 / 3 <= messageBytesMax) {
+            client.unreplicated.forEach(service -> put(
+                    replicas,
+                    service,
+                    client,
+                    services.getOrDefault(service, Map.of()).get(client)));
+            client.unreplicated.clear();
+        }
+    }
+
+    /** Nacos has other field names, of about the same length. */
+    private static long replicatedBytes(ObjectNode instance) {
+        return Node.JSON.writeValueAsBytes(instance).length;
+    }
+
+    void limitReplication(long bytes) {
+        messageBytesMax = bytes;
     }
 
     void remove(Client client) {
-        services.keySet().forEach(service -> remove(service, client));
+        for (Service service : services.keySet()) {
+            put(services, service, client, null);
+            put(replicas, service, client, null);
+        }
     }
 
     void removeOrphans() {
@@ -57,9 +94,15 @@ final class Publications {
                 .forEach(this::remove);
     }
 
-    private void remove(Service service, Client client) {
-        Map<Client, List<ObjectNode>> publications = services.get(service);
-        if (publications != null && publications.remove(client) != null) {
+    private void put(
+            Map<Service, Map<Client, List<ObjectNode>>> all,
+            Service service,
+            Client client,
+            @Nullable List<ObjectNode> instances) {
+        if (instances != null) {
+            all.computeIfAbsent(service, key -> new LinkedHashMap<>()).put(client, instances);
+            changed.accept(service);
+        } else if (all.containsKey(service) && all.get(service).remove(client) != null) {
             changed.accept(service);
         }
     }
@@ -69,11 +112,15 @@ final class Publications {
         return services.keySet();
     }
 
-    /** Copies are compared as text, so the order of their metadata counts. */
-    List<ObjectNode> instances(Service service) {
+    /** Returns what the node with these clients lists. Copies are compared as text, so the order of their metadata counts. */
+    List<ObjectNode> instances(Service service, Predicate<Client> own) {
         Map<String, ObjectNode> distinct = new LinkedHashMap<>();
-        services.getOrDefault(service, Map.of())
-                .values()
+        Stream.concat(
+                        replicas.getOrDefault(service, Map.of()).entrySet().stream()
+                                .filter(each -> !own.test(each.getKey())),
+                        services.getOrDefault(service, Map.of()).entrySet().stream()
+                                .filter(each -> own.test(each.getKey())))
+                .map(Map.Entry::getValue)
                 .forEach(instances -> instances.forEach(instance -> distinct.put(instance.toString(), instance)));
         return distinct.values().stream()
                 .map(instance -> updated(service, instance))
@@ -85,6 +132,10 @@ final class Publications {
                 Map.entry(service, ip),
                 Node.JSON.createObjectNode().put("weight", weight).put("enabled", enabled));
         changed.accept(service);
+    }
+
+    void expireUpdates() {
+        updates.clear();
     }
 
     private ObjectNode updated(Service service, ObjectNode instance) {

@@ -15,7 +15,9 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>Changes are gathered before they are pushed, and queries lag by the same time. An unchanged batch is pushed again.
  *   <li>What the clients of a killed node registered lingers on the others.
- *   <li>One instance with too much metadata refuses its whole batch.
+ *   <li>One instance with too much metadata refuses its whole batch, and a deregistration that names it.
+ *   <li>An operator's values are kept by address, and apply to whoever registers there next, also to a copy.
+ *   <li>A connection's registrations reach the other nodes together, or not at all if they exceed 10 MiB.
  *   <li>A restarted node can serve partial lists.
  *   <li>Copies of an address are listed once only if they are identical, down to the order of their metadata.
  *   <li>At the protection threshold all instances are called healthy.
@@ -66,6 +68,16 @@ public final class StandIn implements AutoCloseable {
     /** Sets weight and state of an address in the default namespace and group, as an operator does. This outlasts new batches. */
     public void update(String service, String ip, double weight, boolean enabled) {
         run(() -> publications.update(new Service("", "", service), ip, weight, enabled));
+    }
+
+    /** Forgets the updates, as Nacos does some time after an instance has left. A list shows it only once it changes. */
+    public void expireUpdates() {
+        run(publications::expireUpdates);
+    }
+
+    /** Sets the size of the longest message between the nodes. */
+    public void limitReplication(long bytes) {
+        run(() -> publications.limitReplication(bytes));
     }
 
     /** Ends a node at once. The others list what its clients registered for some more time, which is 3 minutes in Nacos. */
