@@ -5,7 +5,7 @@ image: registry.invalid/registry-server
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 1 for a standalone server, or 3 to 9 for a cluster. A change needs bin/resize; see docs/install.md.
+# 1 for a standalone server, or 3 to 9 for a cluster. A change needs bin/resize; see docs/kubernetes.md#scaling.
 replicas: 3
 clusterDomain: cluster.local
 

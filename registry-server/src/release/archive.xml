@@ -17,8 +17,12 @@
     <copy file="${module}/../docs/alerts.yml" todir="${stage}/monitoring"/>
     <copy file="${module}/../docs/dashboard.json" todir="${stage}/monitoring"/>
     <copy file="${module}/../LICENSE" todir="${stage}"/>
+    <!-- The help text, error messages and the sample settings name pages of the manual. -->
+    <copy todir="${stage}">
+      <fileset dir="${module}/.." includes="README*.md docs/**"/>
+    </copy>
     <!-- A checkout on Windows may have other line ends. -->
-    <fixcrlf srcdir="${stage}" excludes="*.jar" eol="lf" encoding="UTF-8"/>
+    <fixcrlf srcdir="${stage}" excludes="*.jar **/*.png" eol="lf" encoding="UTF-8"/>
     <java sourcefile="${module}/src/release/ThirdPartyNotices.java" fork="true" failonerror="true">
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
       <arg file="${stage}/registry-server.jar"/>

@@ -18,7 +18,7 @@ public final class ConfigFactory {
     }
 
     /**
-     * Creates a service. {@code docs/client.md} lists the properties.
+     * Creates a service. {@code docs/reference/client.md} lists the properties.
      *
      * @throws io.registry.api.error.RegistryException with {@code INVALID_PARAMETER} if a property is malformed, or the
      *     transport is HTTP

@@ -18,8 +18,8 @@ public final class NamingFactory {
     }
 
     /**
-     * Creates a service. {@code docs/client.md} lists the properties. Unknown properties are ignored, unless they start
-     * with {@code registry.}; those are rejected as typos.
+     * Creates a service. {@code docs/reference/client.md} lists the properties. Unknown properties are ignored,
+     * unless they start with {@code registry.}; those are rejected as typos.
      *
      * @throws io.registry.api.error.RegistryException with {@code INVALID_PARAMETER} if a property is malformed
      */

@@ -28,11 +28,13 @@ class ManualIT {
     @ValueSource(
             strings = {
                 "docs/security.md",
+                "docs/reference/access.md",
                 "README.md",
                 "README.zh.md",
                 "docs/reference/http.md",
                 "docs/configuration.md",
-                "docs/reference/nacos.md",
+                "docs/nacos-clients.md",
+                "docs/spring-boot.md",
                 "docs/operations.md"
             })
     void theExamplesPrintWhatThePageShows(String page, @TempDir Path directory) throws Exception {

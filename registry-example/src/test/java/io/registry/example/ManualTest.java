@@ -58,6 +58,22 @@ class ManualTest {
     }
 
     @Test
+    void pagesNamedInTheSourcesExist() throws IOException {
+        assertThat(Repository.namedPages())
+                .contains("docs/reference/settings.md", "docs/kubernetes.md#scaling")
+                .allMatch(Page.read("README.md")::resolves, "leads to a page and a heading");
+    }
+
+    @Test
+    void theReadmeLinksToEveryPage() throws IOException {
+        assertThat(Page.read("README.md").text())
+                .contains(Page.all().stream()
+                        .map(Page::name)
+                        .filter(name -> name.startsWith("docs/"))
+                        .toList());
+    }
+
+    @Test
     void aBrokenLinkIsReported() {
         Page page = new Page("docs/page.md", """
                 ## From 0.1 to `1.0`

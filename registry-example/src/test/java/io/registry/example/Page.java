@@ -78,7 +78,8 @@ record Page(String name, String text) {
         return COMMIT_HASH.matcher(text).results().map(MatchResult::group).toList();
     }
 
-    private boolean resolves(String link) {
+    /** Returns whether a link from this page leads to a file and, if it has an anchor, to a heading. */
+    boolean resolves(String link) {
         String[] parts = link.split("#", 2);
         if (parts[0].isEmpty()) {
             return anchors().contains(parts[1]);

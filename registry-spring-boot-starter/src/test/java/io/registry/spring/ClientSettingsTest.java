@@ -130,7 +130,7 @@ class ClientSettingsTest {
 
     @Test
     void everyDocumentedPropertyOfTheClientHasItsSpelling() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "client.md"));
+        String page = Files.readString(Path.of("..", "docs", "reference", "client.md"));
         int table = page.indexOf("| `serverAddr`");
         List<String> names = page.substring(table, page.indexOf("\n\n", table))
                 .lines()

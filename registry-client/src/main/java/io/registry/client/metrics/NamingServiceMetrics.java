@@ -15,8 +15,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The meters of a {@link NamingService}, listed in {@code docs/client.md}. For applications with Micrometer on their
- * class path; nothing else in the SDK needs it.
+ * The meters of a {@link NamingService}, listed in {@code docs/reference/client.md}. For applications with
+ * Micrometer on their class path; nothing else in the SDK needs it.
  *
  * <pre>{@code
  * new NamingServiceMetrics(naming).bindTo(meterRegistry);

@@ -131,7 +131,8 @@ class DeploymentTest {
     void noImageIsPulledFromAStrangersRepository() {
         assertThat(container(kubernetes("StatefulSet", "registry"))).containsEntry("image", IMAGE);
         assertThat(read("Dockerfile")).contains("-t " + IMAGE + " ");
-        assertThat(read("../docs/install.md")).contains("-t " + IMAGE + " ", "docker push ");
+        assertThat(read("../docs/install.md")).contains("-t " + IMAGE + " ");
+        assertThat(read("../docs/kubernetes.md")).contains("docker push ", "s|" + IMAGE + "|");
     }
 
     @Test

@@ -48,7 +48,7 @@ class ReleaseArchiveIT {
     @Test
     void itHoldsOneDirectoryWithAllParts() throws Exception {
         assertThat(run("tar", "-tzf", ARCHIVE.toString()).lines())
-                .filteredOn(entry -> !entry.endsWith("/"))
+                .filteredOn(entry -> !entry.endsWith("/") && !entry.startsWith(NAME + "/docs/"))
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
                                 "bin/registry",
                                 "registry-server.jar",
@@ -56,10 +56,23 @@ class ReleaseArchiveIT {
                                 "systemd/registry.service",
                                 "monitoring/alerts.yml",
                                 "monitoring/dashboard.json",
+                                "README.md",
+                                "README.zh.md",
                                 "LICENSE",
                                 "THIRD-PARTY-NOTICES.txt")
                         .map(file -> NAME + "/" + file)
                         .toList());
+    }
+
+    @Test
+    void itHoldsTheWholeManual() throws IOException {
+        Path docs = Path.of("..", "docs");
+        try (Stream<Path> files = Files.walk(docs)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .contains(docs.resolve("reference/settings.md"))
+                    .allSatisfy(file -> assertThat(unpacked("docs/" + docs.relativize(file)))
+                            .hasSameBinaryContentAs(file));
+        }
     }
 
     @Test

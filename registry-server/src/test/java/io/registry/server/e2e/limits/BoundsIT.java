@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Walks through the table of bounds in {@code docs/reference/settings.md}, on a server with a small heap. Each row there has one
+ * Walks through the tables of {@code docs/reference/limits.md}, on a server with a small heap. Each row there has one
  * here: either calls that go beyond the bound again and again, or the test that shows it. A bound that is not in the table, and
  * one that is there only, fail {@link #theTableHasTheseRows}.
  */
@@ -171,15 +171,15 @@ class BoundsIT {
 
     @Test
     void theTableHasTheseRows() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("..", "docs", "reference", "settings.md"));
+        List<String> lines = Files.readAllLines(Path.of("..", "docs", "reference", "limits.md"));
         List<String> bounds = lines.subList(lines.indexOf("## Bounds"), lines.size()).stream()
-                .dropWhile(line -> !line.startsWith("|---"))
                 .skip(1)
-                .takeWhile(line -> line.startsWith("|"))
+                .takeWhile(line -> !line.startsWith("## "))
+                .filter(line -> line.startsWith("| ") && !line.startsWith("| Resource |"))
                 .map(line -> line.split("\\|", -1)[1].trim())
                 .toList();
 
-        assertThat(rows().keySet()).containsExactlyElementsOf(bounds);
+        assertThat(rows().keySet()).containsExactlyInAnyOrderElementsOf(bounds);
     }
 
     /** For what takes long to exceed, or has to be set low for it. */
