@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
@@ -43,7 +43,7 @@ class DnsRecipesIT {
     private static final int MANY = 120;
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     private final int port = Ports.free();
     private final List<HttpServer> backends = new ArrayList<>();
@@ -55,7 +55,7 @@ class DnsRecipesIT {
     @BeforeAll
     static void start() {
         server = TestServer.fork("--registry.dns.port=" + DNS_PORT, "--registry.dns.ttl=1s");
-        http = new Http(server);
+        http = new AdminHttp(server);
         for (int i = 1; i <= MANY; i++) {
             register("dev", "many", "127.0.1." + i, 80, 1);
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class DnsWireTest {
                 "--registry.dns.namespaces=dev",
                 "--registry.dns.domain=nacos",
                 "--registry.dns.ttl=7s")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             for (String namespace : List.of("public", "dev")) {
                 String form = "serviceName=orders&ip=127.0.0.7&port=80&ephemeral=false&namespaceId=" + namespace;
                 assertThat(http.post("/v1/ns/instance", form).body()).isEqualTo("ok");

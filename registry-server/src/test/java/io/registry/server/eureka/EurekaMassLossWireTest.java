@@ -2,8 +2,8 @@ package io.registry.server.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -24,14 +24,14 @@ class EurekaMassLossWireTest {
     private static final Pattern STATUS = Pattern.compile("\"status\":\"(\\w+)\"");
     private static final int INSTANCES = 12;
 
-    private final Http http;
+    private final AdminHttp http;
     private final String service = Unique.name("expired").toLowerCase(Locale.ROOT);
     private final String application = "/eureka/apps/" + service.toUpperCase(Locale.ROOT);
     private final TestServer server;
 
     EurekaMassLossWireTest(TestServer server) {
         this.server = server;
-        this.http = new Http(server);
+        this.http = new AdminHttp(server);
     }
 
     @Test

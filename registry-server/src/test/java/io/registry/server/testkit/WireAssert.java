@@ -39,8 +39,8 @@ public final class WireAssert {
 
     /** Ephemeral instances are registered, found and pushed, whatever becomes of what has to be kept. */
     public static void ephemeralTrafficGoesOn(TestServer server) {
-        try (Naming client = Naming.on(server.port());
-                Naming consumer = Naming.on(server.port())) {
+        try (NamingClient client = NamingClient.on(server.port());
+                NamingClient consumer = NamingClient.on(server.port())) {
             assertThat(consumer.subscribe("fleeting").addresses()).isEmpty();
             ok("InstanceResponse", client.register("fleeting", "10.0.0.1", 1));
             assertThat(client.query("fleeting").addresses()).containsExactly("10.0.0.1:1");

@@ -3,8 +3,8 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.ConfigClient;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -50,7 +50,7 @@ class AccessDecisionsTest {
         HttpResponse<String> poll = poll(reporting, token, "a.yaml", "b.yaml");
 
         assertThat(poll.body()).contains("a.yaml", "b.yaml");
-        assertThat(json(new Http(reporting).send("GET", "/v3/admin/core/access/report"))
+        assertThat(json(new AdminHttp(reporting).send("GET", "/v3/admin/core/access/report"))
                         .findValue("refusals"))
                 .filteredOn(line -> line.path("user").asString().equals("poller"))
                 .extracting(line -> line.path("resource").asString() + " " + line.path("count"))
@@ -103,7 +103,7 @@ class AccessDecisionsTest {
 
     @Test
     void configurationListenerIsDisconnectedWhenItsUserOrPermissionGoes() {
-        Http admin = new Http(required);
+        AdminHttp admin = new AdminHttp(required);
         try (ConfigClient kept = listener("kept");
                 ConfigClient deleted = listener("deleted");
                 ConfigClient revoked = listener("revoked")) {
@@ -121,7 +121,7 @@ class AccessDecisionsTest {
 
     @Test
     void versionsAreShownAndRolledBackOnlyUnderTheNameOfTheirEntry() {
-        Http admin = new Http(required);
+        AdminHttp admin = new AdminHttp(required);
         admin.send("POST", "/v1/cs/configs?dataId=mine&group=H&content=own");
         admin.send("POST", "/v1/cs/configs?dataId=theirs&group=H&content=s3cret");
         String nid = json(admin.send("GET", "/v2/cs/history/list?dataId=theirs&group=H"))
@@ -201,7 +201,7 @@ class AccessDecisionsTest {
                                 .body())
                         .contains("Authorization:***");
             }
-            Http admin = new Http(open);
+            AdminHttp admin = new AdminHttp(open);
             assertThat(admin.send("GET", path)).contains("Bearer s3cret");
             assertThat(admin.send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", "nacos"))
                     .contains("GET /v1/ns/service");
@@ -210,7 +210,7 @@ class AccessDecisionsTest {
 
     /** The instance is ephemeral, so no probe is sent. */
     private static void addCheckedService(TestServer server) {
-        Http admin = new Http(server);
+        AdminHttp admin = new AdminHttp(server);
         admin.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=1");
         admin.send(
                 "PUT",
@@ -229,7 +229,7 @@ class AccessDecisionsTest {
 
     /** Creates a user with one permission, and returns a token. */
     private static String user(TestServer server, String name, String resource, String action) {
-        Http admin = new Http(server);
+        AdminHttp admin = new AdminHttp(server);
         admin.send("POST", "/v3/auth/user", "username", name, "password", PASSWORD);
         admin.send("POST", "/v3/auth/role", "role", name, "username", name);
         admin.send("POST", "/v3/auth/permission", "role", name, "resource", resource, "action", action);
@@ -248,7 +248,7 @@ class AccessDecisionsTest {
     }
 
     private static HttpResponse<String> send(TestServer server, String method, String path, String... headers) {
-        return new Http(server)
+        return new AdminHttp(server)
                 .anonymous(HttpRequest.newBuilder(server.url(path))
                         .headers(headers)
                         .method(method, HttpRequest.BodyPublishers.noBody()));
@@ -256,13 +256,13 @@ class AccessDecisionsTest {
 
     /** Returns the denied actions of a user in the audit log; of all users if the name is empty. */
     private static List<String> denials(String user) {
-        return json(new Http(required).send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", user))
+        return json(new AdminHttp(required).send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", user))
                 .findValuesAsString("detail");
     }
 
     private static long refusedCount() {
         String name = "registry_access_refused_total ";
-        return new Http(required)
+        return new AdminHttp(required)
                 .send("GET", "/actuator/prometheus")
                 .lines()
                 .filter(line -> line.startsWith(name))

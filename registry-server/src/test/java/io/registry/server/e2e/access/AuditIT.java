@@ -3,9 +3,9 @@ package io.registry.server.e2e.access;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
@@ -29,12 +29,12 @@ class AuditIT {
     private static final Pattern ENTRY = Pattern.compile("\\{\"number\":(?:[^}\"]|\"(?:[^\"\\\\]|\\\\.)*\")*}");
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     @BeforeAll
     static void start() {
         server = TestServer.fork("--registry.access.clients=open");
-        http = new Http(server);
+        http = new AdminHttp(server);
     }
 
     @AfterAll
@@ -44,17 +44,26 @@ class AuditIT {
 
     @Test
     void aKilledServerStillKnowsWhoDidWhat() {
-        try (Naming client = Naming.on(server.port())) {
+        try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register("flown", "10.0.0.1", 80));
-            ok("InstanceResponse", client.register("flown", Naming.instance("10.0.0.1", 80, "weight", 2.0)));
+            ok("InstanceResponse", client.register("flown", NamingClient.instance("10.0.0.1", 80, "weight", 2.0)));
             ok("InstanceResponse", client.deregister("flown", "10.0.0.1", 80));
             ok("InstanceResponse", client.register("flown", "10.0.0.2", 80));
         }
         Await.until(
                 "the connection is gone", SOON, () -> entries("ip", "10.0.0.2").size() == 2);
-        http.send("POST", "/v1/ns/instance", "serviceName", Naming.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80);
-        http.send("DELETE", "/v2/ns/instance", "serviceName", Naming.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80);
-        List<String> before = entries("serviceName", Naming.GROUP + "@@flown");
+        http.send(
+                "POST", "/v1/ns/instance", "serviceName", NamingClient.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80);
+        http.send(
+                "DELETE",
+                "/v2/ns/instance",
+                "serviceName",
+                NamingClient.GROUP + "@@flown",
+                "ip",
+                "10.0.0.3",
+                "port",
+                80);
+        List<String> before = entries("serviceName", NamingClient.GROUP + "@@flown");
         assertThat(before.stream().map(AuditIT::brief))
                 .containsExactly(
                         "gone 10.0.0.3 http 127.0.0.1 withdrawn",
@@ -69,7 +78,7 @@ class AuditIT {
         server.kill();
         server.restart();
 
-        assertThat(entries("serviceName", Naming.GROUP + "@@flown")).isEqualTo(before);
+        assertThat(entries("serviceName", NamingClient.GROUP + "@@flown")).isEqualTo(before);
         assertThat(entries("kind", "started")).hasSizeGreaterThanOrEqualTo(2);
         assertThat(http.send("GET", "/actuator/prometheus").lines())
                 .contains("registry_flight_recorder_dropped_total{reason=\"disk\"} 0.0");

@@ -2,9 +2,9 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.ConfigClient;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpRequest;
@@ -21,7 +21,7 @@ class ConfigAccessIT {
     void permissionCoversItsGroupOnlyAndUntilItIsRevoked() {
         try (TestServer server = TestServer.start("--registry.access.mode=required");
                 ConfigClient nobody = ConfigClient.on(server, "SPEC")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             assertThat(List.of(nobody.query("a"), nobody.publish("a", "x"), nobody.listen("", "a")))
                     .as("CFG-61, CR-05, CR-06, CR-07")
                     .allMatch(answer -> answer.errorCode() == 403)
@@ -69,7 +69,7 @@ class ConfigAccessIT {
 
     /** The caller may change its group in {@code public}, and here gets to read {@code dev}. */
     private static void callsAcrossNamespacesStayWithinThePermissions(TestServer server, String token) {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         http.send("POST", "/v1/auth/permissions", "role", "spec", "resource", "dev:*:config/*", "action", "r");
         String readable = publish(http, "dev", "readable");
         String secret = publish(http, "prod", "secret");
@@ -116,7 +116,7 @@ class ConfigAccessIT {
                 .doesNotContain("own");
     }
 
-    private static String administratorToken(Http http) {
+    private static String administratorToken(AdminHttp http) {
         return JsonMapper.shared()
                 .readTree(http.send("POST", "/v1/auth/login", "username", "nacos", "password", Administrator.PASSWORD))
                 .path("accessToken")
@@ -124,7 +124,7 @@ class ConfigAccessIT {
     }
 
     /** Returns the id of the new entry. */
-    private static String publish(Http http, String namespace, String dataId) {
+    private static String publish(AdminHttp http, String namespace, String dataId) {
         Object[] entry = {"namespaceId", namespace, "groupName", "SPEC", "dataId", dataId, "content", "x"};
         http.send("POST", "/v3/admin/cs/config", entry);
         return JsonMapper.shared()
@@ -134,7 +134,7 @@ class ConfigAccessIT {
     }
 
     private static int status(TestServer server, String method, String rest) {
-        return new Http(server)
+        return new AdminHttp(server)
                 .anonymous(HttpRequest.newBuilder(server.url("/v1/cs/configs" + rest))
                         .method(method, HttpRequest.BodyPublishers.noBody()))
                 .statusCode();

@@ -2,9 +2,9 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -18,7 +18,7 @@ class LoginAtStartTest {
     @Test
     void aCorrectPasswordIsNeverDenied() {
         try (TestServer server = TestServer.start("--registry.access.mode=required")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             server.stop();
             server.deleteData();
 
@@ -33,7 +33,7 @@ class LoginAtStartTest {
     }
 
     /** Returns no status while the port is closed. */
-    private static List<Integer> statuses(Http http) {
+    private static List<Integer> statuses(AdminHttp http) {
         try {
             return List.of(
                     http.exchange("GET", "/v3/auth/user/list").statusCode(),

@@ -3,9 +3,9 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -179,7 +179,7 @@ class SecurityTest {
     void s16WhatIsSearchedForIsNoExpression() {
         assertThat(post("/v1/ns/service?serviceName=" + "a".repeat(40) + "!").statusCode())
                 .isEqualTo(403);
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         http.send("POST", "/v1/ns/service", "serviceName", "a".repeat(40) + "-");
 
         String found =
@@ -220,7 +220,7 @@ class SecurityTest {
 
     @Test
     void s19ThePasswordOfACheckerIsNotKept() {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         http.send("POST", "/v1/ns/service", "serviceName", "s19");
         HttpResponse<String> set = http.exchange(
                 "PUT",
@@ -248,7 +248,7 @@ class SecurityTest {
     void s20NoClientGetsPushesThatItDidNotRequest() throws IOException {
         try (DatagramSocket victim = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
             victim.setSoTimeout(1_500);
-            new Http(server).send("POST", "/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80);
+            new AdminHttp(server).send("POST", "/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80);
             HttpResponse<String> list = send(Administrator.request(
                             server.url("/v1/ns/instance/list?serviceName=aimed&clientIP=127.0.0.2&udpPort="
                                     + victim.getLocalPort()))
@@ -265,7 +265,7 @@ class SecurityTest {
         HttpResponse<String> list = get(LIST + "&udpPort=9999", "User-Agent", "Nacos-Java-Client:v1.4.6");
 
         assertRefused(list, "user not found!");
-        assertThat(new Http(server).send("GET", "/v1/ns/service/subscribers", "serviceName", "orders"))
+        assertThat(new AdminHttp(server).send("GET", "/v1/ns/service/subscribers", "serviceName", "orders"))
                 .contains("\"count\":0");
     }
 
@@ -289,7 +289,7 @@ class SecurityTest {
     /** What others have stored comes as data and never as a page. */
     @Test
     void s22NothingThatIsStoredComesAsAPage() {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         String script = "<script>alert(1)</script>";
         http.exchange("POST", "/v1/console/namespaces", "customNamespaceId", "s22", "namespaceName", script);
         http.send(
@@ -351,12 +351,12 @@ class SecurityTest {
     @Test
     void whoWouldBeRefusedIsListed() {
         try (TestServer shadow = TestServer.start("--registry.access.clients=report")) {
-            Http http = new Http(shadow);
+            AdminHttp http = new AdminHttp(shadow);
             HttpResponse<String> register =
                     send(HttpRequest.newBuilder(shadow.url("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=1"))
                             .POST(HttpRequest.BodyPublishers.noBody()));
             assertThat(register.body()).isEqualTo("ok");
-            try (Naming client = Naming.on(shadow.port())) {
+            try (NamingClient client = NamingClient.on(shadow.port())) {
                 assertThat(client.query("carts").addresses()).isEmpty();
                 assertThat(client.query("carts").addresses()).isEmpty();
             }

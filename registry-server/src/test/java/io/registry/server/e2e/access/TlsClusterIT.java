@@ -2,8 +2,8 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -51,7 +51,8 @@ class TlsClusterIT {
                     assertEncrypted(members);
                 }
             }
-            assertThat(new Http(members.get(0)).send("GET", "/v1/ns/instance/list", "serviceName", "p-at-optional-0"))
+            assertThat(new AdminHttp(members.get(0))
+                            .send("GET", "/v1/ns/instance/list", "serviceName", "p-at-optional-0"))
                     .as("what was registered at the first step")
                     .contains("\"10.0.0.2\"");
         }
@@ -72,11 +73,11 @@ class TlsClusterIT {
     /** An ephemeral instance goes over the cluster port, a persistent one over the Raft port. */
     private static void assertReachesAll(String service, TestServer by, List<TestServer> members) {
         String path = "/v1/ns/instance";
-        new Http(by).send("POST", path, "serviceName", service, "ip", "10.0.0.1", "port", 80);
-        new Http(by)
+        new AdminHttp(by).send("POST", path, "serviceName", service, "ip", "10.0.0.1", "port", 80);
+        new AdminHttp(by)
                 .send("POST", path, "serviceName", "p-" + service, "ip", "10.0.0.2", "port", 80, "ephemeral", false);
         for (TestServer member : members) {
-            Http http = new Http(member);
+            AdminHttp http = new AdminHttp(member);
             for (String each : List.of(service, "p-" + service)) {
                 Await.until(
                         each + " is seen by " + member.address(),
@@ -92,7 +93,7 @@ class TlsClusterIT {
             String connections = "registry_tls_" + port + "_connections_total{kind=";
             double encrypted = 0;
             for (TestServer member : members) {
-                List<String> figures = new Http(member)
+                List<String> figures = new AdminHttp(member)
                         .send("GET", "/actuator/prometheus")
                         .lines()
                         .toList();

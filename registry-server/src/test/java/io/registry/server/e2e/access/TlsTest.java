@@ -9,10 +9,10 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class TlsTest {
     @Test
     void onePortTakesClientsWithTlsAndWithout() {
         try (NamingService encrypted = sdk().tlsTrust(certificates.authority()).build();
-                Naming plain = Naming.on(server.port()).group("DEFAULT_GROUP")) {
+                NamingClient plain = NamingClient.on(server.port()).group("DEFAULT_GROUP")) {
             encrypted.registerInstance("both", "10.0.0.1", 80);
             ok("InstanceResponse", plain.register("both", "10.0.0.2", 80));
 
@@ -157,7 +157,7 @@ class TlsTest {
                 assertThat(known.getAllInstances("strict")).hasSize(1);
             }
             assertThat(answerToPlain(strict.port() + 1000)).isEmpty();
-            assertThat(new Http(strict).send("GET", "/actuator/prometheus").lines())
+            assertThat(new AdminHttp(strict).send("GET", "/actuator/prometheus").lines())
                     .contains("registry_tls_grpc_connections_total{kind=\"refused\"} 1.0")
                     .anyMatch(line -> line.startsWith("registry_tls_expires_seconds 1"));
         }

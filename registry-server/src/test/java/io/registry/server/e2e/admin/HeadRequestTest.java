@@ -2,7 +2,7 @@ package io.registry.server.e2e.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpRequest;
@@ -16,11 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeadRequestTest {
 
     private final TestServer server;
-    private final Http http;
+    private final AdminHttp http;
 
     HeadRequestTest(TestServer server) {
         this.server = server;
-        this.http = new Http(server);
+        this.http = new AdminHttp(server);
     }
 
     @ParameterizedTest

@@ -3,8 +3,8 @@ package io.registry.server.e2e.admin;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +14,8 @@ class MetricsTest {
     @Test
     void figuresFollowWhatClientsDoAndDiscoveryIsOffWhereItIsSetSo() {
         try (TestServer server = TestServer.start("--registry.prometheus-sd.enabled=false");
-                Naming client = Naming.on(server.port())) {
-            Http http = new Http(server);
+                NamingClient client = NamingClient.on(server.port())) {
+            AdminHttp http = new AdminHttp(server);
             ok("InstanceResponse", client.register("orders", "192.0.2.7", 80));
             client.connection().request(new byte[] {0x1a, 0x00});
 
@@ -35,7 +35,7 @@ class MetricsTest {
     @Test
     void configurationEntriesAndDrainsAreCountedUntilRemoved() {
         try (TestServer server = TestServer.start()) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
 
             http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1");
             assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 1.0");

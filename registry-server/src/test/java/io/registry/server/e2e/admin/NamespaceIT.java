@@ -2,7 +2,7 @@ package io.registry.server.e2e.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
@@ -20,12 +20,12 @@ class NamespaceIT {
     private static final String V3 = "/v3/admin/core/namespace";
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     @BeforeAll
     static void start() {
         server = TestServer.start();
-        http = new Http(server);
+        http = new AdminHttp(server);
     }
 
     @AfterAll
@@ -179,7 +179,7 @@ class NamespaceIT {
     @Tag("long")
     void namespacesOutliveAKilledServer() {
         try (TestServer other = TestServer.fork()) {
-            Http calls = new Http(other);
+            AdminHttp calls = new AdminHttp(other);
             calls.send("POST", V1, "customNamespaceId", "n1", "namespaceName", "one", "namespaceDesc", "first");
             calls.send("POST", V2, "namespaceId", "n2", "namespaceName", "two");
             calls.send("POST", V3, "namespaceId", "n3", "namespaceName", "three");

@@ -7,9 +7,9 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -38,13 +38,13 @@ class AnyMemberWritesTest {
     private static final String USERS = "/v3/auth/user/list?pageNo=1&pageSize=1";
 
     private static TestCluster cluster;
-    private static List<Http> members;
+    private static List<AdminHttp> members;
 
     @BeforeAll
     static void start() {
         cluster = TestCluster.start(3);
-        members = cluster.nodes().stream().map(Http::new).toList();
-        for (Http member : members) {
+        members = cluster.nodes().stream().map(AdminHttp::new).toList();
+        for (AdminHttp member : members) {
             Await.until(
                     "the administrator",
                     SOON,
@@ -57,7 +57,7 @@ class AnyMemberWritesTest {
         cluster.close();
     }
 
-    private static Http at(int round) {
+    private static AdminHttp at(int round) {
         return members.get(round % members.size());
     }
 
@@ -85,7 +85,7 @@ class AnyMemberWritesTest {
             assertThat(at(round + 1).exchange("POST", service).body()).contains("already exists");
             at(round + 2).send("DELETE", service);
 
-            for (Http member : members) {
+            for (AdminHttp member : members) {
                 assertThat(member.exchange("PUT", service + "&protectThreshold=0.5")
                                 .body())
                         .contains("not found");
@@ -159,7 +159,7 @@ class AnyMemberWritesTest {
         }
         try (TestCluster fresh = TestCluster.start(3)) {
             for (TestServer node : fresh.nodes()) {
-                Http http = new Http(node);
+                AdminHttp http = new AdminHttp(node);
                 Await.until(
                         "the administrator",
                         SOON,

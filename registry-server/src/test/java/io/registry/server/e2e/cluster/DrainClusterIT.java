@@ -2,8 +2,8 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -20,11 +20,12 @@ class DrainClusterIT {
     @Test
     void aDrainIsReplicatedSurvivesARestartAndExpiresWithoutAMajority() {
         try (TestCluster cluster = TestCluster.start(3)) {
-            List<Http> members = cluster.nodes().stream().map(Http::new).toList();
-            Http first = members.get(0);
+            List<AdminHttp> members =
+                    cluster.nodes().stream().map(AdminHttp::new).toList();
+            AdminHttp first = members.get(0);
             first.send("POST", "/v1/ns/instance", "serviceName", "orders", "ip", IP, "port", 1, "ephemeral", false);
             for (int i = 0; i < members.size(); i++) {
-                Http next = members.get((i + 1) % members.size());
+                AdminHttp next = members.get((i + 1) % members.size());
                 members.get(i).send("PUT", PATH, "ip", IP);
                 assertThat(serves(members.get(i))).isFalse();
                 assertThat(next.send("DELETE", PATH, "ip", IP)).contains("\"data\":true");
@@ -54,7 +55,7 @@ class DrainClusterIT {
         }
     }
 
-    private static boolean serves(Http member) {
+    private static boolean serves(AdminHttp member) {
         return member.send("GET", "/v1/ns/instance/list", "serviceName", "orders")
                 .contains(IP);
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -122,7 +122,7 @@ class HttpReplicationIT {
         Await.until(
                 "the end is noticed",
                 SOON,
-                () -> new Http(cluster.node(0))
+                () -> new AdminHttp(cluster.node(0))
                         .send("GET", "/v3/admin/core/cluster/distro")
                         .contains("\"address\":\"" + node.address() + "\",\"up\":false"));
     }
@@ -134,11 +134,12 @@ class HttpReplicationIT {
     }
 
     private static String instance(TestServer node, String method, String service, int port) {
-        return new Http(node).send(method, "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", port);
+        return new AdminHttp(node)
+                .send(method, "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", port);
     }
 
     private static int shown(TestServer node, String service) {
-        String list = new Http(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String list = new AdminHttp(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
         return list.split("\"instanceId\"", -1).length - 1;
     }
 

@@ -1,9 +1,9 @@
 package io.registry.server.e2e.cluster;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.PersistentWriter;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import io.registry.server.testkit.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,9 +41,9 @@ class KilledMembersIT {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (TestCluster cluster = TestCluster.fork(NODES)) {
-            List<Writer> writers = new ArrayList<>();
+            List<PersistentWriter> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
-                Writer writer = new Writer(i, seed);
+                PersistentWriter writer = new PersistentWriter(i, seed);
                 writer.prepare(cluster.node(i % NODES));
                 writers.add(writer);
             }
@@ -55,7 +55,7 @@ class KilledMembersIT {
                 AtomicBoolean stop = new AtomicBoolean();
                 List<CompletableFuture<Void>> writing = new ArrayList<>();
                 for (int i = 0; i < WRITERS; i++) {
-                    Writer writer = writers.get(i);
+                    PersistentWriter writer = writers.get(i);
                     TestServer node = cluster.node(i % NODES);
                     writing.add(CompletableFuture.runAsync(() -> writer.write(node, count, stop::get), threads));
                 }
@@ -78,7 +78,7 @@ class KilledMembersIT {
     }
 
     /** What a majority has acknowledged reaches a node that was not asked with the next word of the leader. */
-    private static void compare(Writer writer, TestServer node) {
+    private static void compare(PersistentWriter writer, TestServer node) {
         String[] difference = {""};
         try {
             Await.until("as acknowledged", Duration.ofSeconds(20), () -> {

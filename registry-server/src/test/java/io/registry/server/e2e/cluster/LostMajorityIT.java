@@ -2,8 +2,8 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -30,7 +30,7 @@ class LostMajorityIT {
         try (TestCluster cluster = TestCluster.fork(3)) {
             TestServer survivor = cluster.node(1);
             List<TestServer> lost = List.of(cluster.node(0), cluster.node(2));
-            Http http = new Http(survivor);
+            AdminHttp http = new AdminHttp(survivor);
             Await.until(
                     "the administrator",
                     SOON,
@@ -77,7 +77,7 @@ class LostMajorityIT {
             }
             survivor.kill();
             for (TestServer node : lost) {
-                Http joined = new Http(node);
+                AdminHttp joined = new AdminHttp(node);
                 Await.until(
                         "a new leader",
                         SOON,

@@ -2,8 +2,8 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SmallDisk;
 import io.registry.server.testkit.TestCluster;
@@ -28,8 +28,8 @@ class MemberBehindTest {
     void itSaysSoSendsItsClientsAwayAndHeals() throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--registry.raft.disk-reserve=1MB")) {
             TestServer member = cluster.node(2);
-            Http behind = new Http(member);
-            Http healthy = new Http(cluster.node(0));
+            AdminHttp behind = new AdminHttp(member);
+            AdminHttp healthy = new AdminHttp(cluster.node(0));
             Await.until(
                     "the administrator",
                     SOON,

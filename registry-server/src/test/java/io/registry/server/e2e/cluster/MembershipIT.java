@@ -2,11 +2,11 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.PersistentWriter;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import io.registry.server.testkit.Writer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class MembershipIT {
         try {
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger count = new AtomicInteger();
-            List<Writer> writers = new ArrayList<>();
+            List<PersistentWriter> writers = new ArrayList<>();
             List<CompletableFuture<Void>> writing = new ArrayList<>();
             TestServer leader = first.stream()
                     .filter(node -> node.address().equals(leader(first.get(0))))
@@ -53,7 +53,7 @@ class MembershipIT {
             List<TestServer> others =
                     first.stream().filter(node -> !node.equals(leader)).toList();
             for (TestServer node : others) {
-                Writer writer = new Writer(writers.size(), 5);
+                PersistentWriter writer = new PersistentWriter(writers.size(), 5);
                 writer.prepare(node);
                 writers.add(writer);
                 writing.add(CompletableFuture.runAsync(() -> writer.write(node, count, stop::get), threads));
@@ -85,7 +85,7 @@ class MembershipIT {
 
             stop.set(true);
             writing.forEach(CompletableFuture::join);
-            for (Writer writer : writers) {
+            for (PersistentWriter writer : writers) {
                 cluster.nodes()
                         .forEach(node -> Await.until(
                                 "what was written, on " + node.address(),
@@ -107,7 +107,7 @@ class MembershipIT {
         moved.restart();
 
         awaitMembers(cluster.nodes());
-        new Http(cluster.node(0))
+        new AdminHttp(cluster.node(0))
                 .send(
                         "POST",
                         "/v1/ns/instance",
@@ -122,7 +122,7 @@ class MembershipIT {
         Await.until(
                 "written there as well",
                 SOON,
-                () -> new Http(moved)
+                () -> new AdminHttp(moved)
                         .send("GET", "/v1/ns/instance/list", "serviceName", "moved")
                         .contains("10.9.0.1"));
     }
@@ -136,7 +136,8 @@ class MembershipIT {
                 SOON,
                 () -> removed.log().substring(end).contains("no longer a member of the cluster"));
         assertThat(removed.isReady()).isFalse();
-        HttpResponse<String> refused = new Http(cluster.node(0)).exchange("POST", MEMBER, "address", removed.address());
+        HttpResponse<String> refused =
+                new AdminHttp(cluster.node(0)).exchange("POST", MEMBER, "address", removed.address());
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.body())
                 .contains("a member that was removed (expected: a node with an empty data directory)");
@@ -152,7 +153,7 @@ class MembershipIT {
         TestServer living = others.get(1);
         dead.kill();
 
-        HttpResponse<String> refused = new Http(living).exchange("DELETE", MEMBER, "address", living.address());
+        HttpResponse<String> refused = new AdminHttp(living).exchange("DELETE", MEMBER, "address", living.address());
 
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.body())
@@ -163,13 +164,13 @@ class MembershipIT {
     }
 
     private static int change(String method, TestServer node, String address) {
-        HttpResponse<String> answer = new Http(node).exchange(method, MEMBER, "address", address);
+        HttpResponse<String> answer = new AdminHttp(node).exchange(method, MEMBER, "address", address);
         assertThat(answer.body()).as(node.log()).contains("\"code\":0");
         return answer.statusCode();
     }
 
     private static JsonNode members(TestServer node) {
-        return JSON.readTree(new Http(node).send("GET", MEMBER)).get("data");
+        return JSON.readTree(new AdminHttp(node).send("GET", MEMBER)).get("data");
     }
 
     private static String leader(TestServer node) {
@@ -189,7 +190,7 @@ class MembershipIT {
                 List<String> shown = new ArrayList<>();
                 members(node).forEach(member -> shown.add(member.get("address").asString()));
                 List<String> listed = new ArrayList<>();
-                JSON.readTree(new Http(node).send("GET", "/v1/core/cluster/nodes"))
+                JSON.readTree(new AdminHttp(node).send("GET", "/v1/core/cluster/nodes"))
                         .get("data")
                         .forEach(member -> listed.add(member.get("address").asString()));
                 return shown.stream().sorted().toList().equals(addresses)

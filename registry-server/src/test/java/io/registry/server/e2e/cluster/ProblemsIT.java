@@ -2,9 +2,9 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -42,8 +42,8 @@ class ProblemsIT {
 
     @Test
     void allMembersReportMisbehavingCallersAndUnhealthyServices() {
-        Http asked = new Http(cluster.node(0));
-        Http other = new Http(cluster.node(1));
+        AdminHttp asked = new AdminHttp(cluster.node(0));
+        AdminHttp other = new AdminHttp(cluster.node(1));
         try (SdkConnection deaf = SdkConnection.register(cluster.node(2).port())) {
             other.send(
                     "POST", "/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false);
@@ -87,12 +87,12 @@ class ProblemsIT {
         Await.until(
                 "the third is missed",
                 SOON,
-                () -> new Http(cluster.node(0)).send("GET", PROBLEMS).contains(third));
+                () -> new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).contains(third));
         cluster.node(1).stop();
         Await.until(
                 "the majority is missed",
                 SOON,
-                () -> new Http(cluster.node(0)).send("GET", PROBLEMS).contains("\"no-majority\""));
+                () -> new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).contains("\"no-majority\""));
 
         Ended ended = status(cluster.node(0).address());
         assertThat(ended.status()).isEqualTo(1);
@@ -110,7 +110,7 @@ class ProblemsIT {
         Await.until(
                 "nobody is missed",
                 SOON,
-                () -> !new Http(cluster.node(0)).send("GET", PROBLEMS).matches(".*(member-down|no-majority).*"));
+                () -> !new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).matches(".*(member-down|no-majority).*"));
     }
 
     private record Ended(int status, String output) {}

@@ -2,9 +2,9 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class ReplicationTrafficIT {
     @Test
     void aChangeCostsTheSameHoweverMuchItsClientPublishes() {
         try (TestCluster cluster = TestCluster.fork(3);
-                Naming client = Naming.on(port(cluster))) {
+                NamingClient client = NamingClient.on(port(cluster))) {
             register(cluster, client, 0, FEW);
             double bytesOfFew = bytesPerChange(cluster, client, "few");
             register(cluster, client, FEW, MANY);
@@ -48,11 +48,11 @@ class ReplicationTrafficIT {
 
     @Test
     void idleTrafficIsTheSameHoweverManyClientsThereAre() {
-        List<Naming> clients = new ArrayList<>();
+        List<NamingClient> clients = new ArrayList<>();
         try (TestCluster cluster = TestCluster.fork(3)) {
             double without = bytesPerSecond(cluster);
             for (int i = 0; i < CLIENTS; i++) {
-                Naming client = Naming.on(port(cluster));
+                NamingClient client = NamingClient.on(port(cluster));
                 clients.add(client);
                 client.register("idle-" + i % FEW, "10.2." + i / 200 + "." + (1 + i % 200), 80);
             }
@@ -63,7 +63,7 @@ class ReplicationTrafficIT {
                     "idle bytes a second to two members: %.0f without clients, %.0f with %d%n", without, with, CLIENTS);
             assertThat(with).isLessThan(1.2 * without);
         } finally {
-            clients.forEach(Naming::close);
+            clients.forEach(NamingClient::close);
         }
     }
 
@@ -71,9 +71,9 @@ class ReplicationTrafficIT {
         return cluster.node(0).port();
     }
 
-    private static void register(TestCluster cluster, Naming client, int from, int to) {
+    private static void register(TestCluster cluster, NamingClient client, int from, int to) {
         for (int i = from; i < to; i++) {
-            client.register("service-" + i, Naming.instance("10.1.0.1", 80));
+            client.register("service-" + i, NamingClient.instance("10.1.0.1", 80));
         }
         awaitInstances(cluster, to);
     }
@@ -86,19 +86,23 @@ class ReplicationTrafficIT {
     }
 
     /** What the first node sends for each of some changes, each of which is on the others before the next is made. */
-    private static double bytesPerChange(TestCluster cluster, Naming client, String word) {
+    private static double bytesPerChange(TestCluster cluster, NamingClient client, String word) {
         double idle = bytesPerSecond(cluster);
         double before = sent(cluster);
         long begin = System.nanoTime();
         for (int i = 0; i < CHANGES; i++) {
             String mark = word + i;
-            client.register("service-0", Naming.instance("10.1.0.1", 80, "metadata", Map.of("mark", mark)));
+            client.register("service-0", NamingClient.instance("10.1.0.1", 80, "metadata", Map.of("mark", mark)));
             for (int other = 1; other < 3; other++) {
-                Http http = new Http(cluster.node(other));
+                AdminHttp http = new AdminHttp(cluster.node(other));
                 Await.until(
                         "the change " + mark,
                         SOON,
-                        () -> http.send("GET", "/v1/ns/instance/list", "serviceName", Naming.GROUP + "@@service-0")
+                        () -> http.send(
+                                        "GET",
+                                        "/v1/ns/instance/list",
+                                        "serviceName",
+                                        NamingClient.GROUP + "@@service-0")
                                 .contains("\"" + mark + "\""));
             }
         }
@@ -122,7 +126,7 @@ class ReplicationTrafficIT {
 
     /** Returns the sum of the figures whose name and labels begin so. */
     private static double figure(TestServer node, String begin) {
-        return new Http(node)
+        return new AdminHttp(node)
                 .send("GET", "/actuator/prometheus")
                 .lines()
                 .filter(line -> line.startsWith(begin))

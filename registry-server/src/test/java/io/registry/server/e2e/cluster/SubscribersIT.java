@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ class SubscribersIT {
             subscribe(cluster, 1, "stock");
 
             for (int node = 0; node < 3; node++) {
-                Http http = new Http(cluster.node(node));
+                AdminHttp http = new AdminHttp(cluster.node(node));
                 for (String path : List.of("/v1/ns/service/subscribers", "/v3/admin/ns/service/subscribers")) {
                     Await.until(
                             "one row an application",
@@ -66,7 +66,7 @@ class SubscribersIT {
             oneMemberAlone(cluster);
             connections(cluster);
 
-            Http http = new Http(cluster.node(2));
+            AdminHttp http = new AdminHttp(cluster.node(2));
             String named = "\"unreachable\":[\"" + cluster.node(1).address() + "\"]}";
             cluster.node(1).pause();
             assertThat(http.send("GET", "/v1/ns/service/subscribers", "serviceName", "orders"))
@@ -89,8 +89,8 @@ class SubscribersIT {
 
     private static void oneMemberAlone(TestCluster cluster) {
         String path = "/v1/ns/service/subscribers";
-        Http second = new Http(cluster.node(1));
-        Http third = new Http(cluster.node(2));
+        AdminHttp second = new AdminHttp(cluster.node(1));
+        AdminHttp third = new AdminHttp(cluster.node(2));
 
         assertThat(all(APP, second.send("GET", path, "serviceName", "orders", "aggregation", false)))
                 .containsExactly("shop", "stock");
@@ -103,7 +103,7 @@ class SubscribersIT {
 
     /** Every connection is listed where clients are asked for, and its subscriptions wherever it is connected. */
     private static void connections(TestCluster cluster) {
-        Http third = new Http(cluster.node(2));
+        AdminHttp third = new AdminHttp(cluster.node(2));
         String path = "/v3/admin/ns/client";
 
         List<String> ids = all(CLIENT, third.send("GET", path + "/service/subscriber/list", "serviceName", "orders"));

@@ -2,9 +2,9 @@ package io.registry.server.e2e.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -144,7 +144,7 @@ class ConfigLoadIT {
                         "--registry.limits.connections-per-address=11000",
                         "--registry.limits.connections-per-application=11000");
                 ConfigClient writer = ConfigClient.on(server, "G")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             Runnable register =
                     () -> http.send("POST", "/v1/ns/instance", "serviceName", "s", "ip", "127.0.0.1", "port", 80);
             IntStream.range(0, 200).forEach(i -> register.run());
@@ -189,7 +189,7 @@ class ConfigLoadIT {
         List<Socket> polls = new ArrayList<>();
         try (TestServer server = TestServer.forkWithHeap(4_500, "--registry.limits.http-connections=16384");
                 ConfigClient writer = ConfigClient.on(server, "G")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             long empty = server.heapAfterCollection();
             while (polls.size() < POLLS) {
                 Socket socket = new Socket(server.host(), server.port());

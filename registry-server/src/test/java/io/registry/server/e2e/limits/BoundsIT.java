@@ -1,13 +1,13 @@
 package io.registry.server.e2e.limits;
 
-import static io.registry.server.testkit.Naming.instance;
+import static io.registry.server.testkit.NamingClient.instance;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,8 +49,8 @@ class BoundsIT {
     private static final int LONG = 1_500_000;
 
     private static TestServer server;
-    private static Http http;
-    private static Naming client;
+    private static AdminHttp http;
+    private static NamingClient client;
     private static DatagramSocket pushes;
 
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -81,7 +81,7 @@ class BoundsIT {
         rows.put("HTTP connections", shownBy("HttpCapacityTest"));
         rows.put("Buffers of HTTP connections", shownBy("CapacityIT"));
         rows.put("Time for an HTTP request to arrive", shownBy("HttpCapacityTest"));
-        rows.put("HTTP request body", shownBy("NodeLimitsWireTest"));
+        rows.put("HTTP request body", shownBy("RegistrationLimitsTest"));
         rows.put("HTTP request buffers", shownBy("ApiServletTest"));
         rows.put(
                 "HTTP response buffers",
@@ -103,8 +103,8 @@ class BoundsIT {
         rows.put("Concurrent calls per gRPC connection", shownBy("TransportLimitsTest"));
         rows.put("Unread large responses per gRPC connection", shownBy("UnreadAnswersTest"));
         rows.put("Unread large gRPC responses and pushes", shownBy("OutboundBudgetTest"));
-        rows.put("gRPC message", shownBy("NodeLimitsWireTest"));
-        rows.put("gRPC message to a client", shownBy("MessageLimitWireTest"));
+        rows.put("gRPC message", shownBy("RegistrationLimitsTest"));
+        rows.put("gRPC message to a client", shownBy("ClientMessageLimitTest"));
         rows.put("gRPC headers", shownBy("TransportLimitsTest"));
         rows.put("Incomplete gRPC messages", shownBy("UnfinishedMessagesIT"));
         rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));
@@ -119,8 +119,8 @@ class BoundsIT {
         rows.put("Unread DNS replies", shownBy("DnsPortsTest"));
         rows.put("Queued commands", shownBy("OverloadTest"));
         rows.put("Names", shownBy("FormatCheckTest"));
-        rows.put("Services", shownBy("NodeLimitsWireTest"));
-        rows.put("Instances", shownBy("NodeLimitsWireTest"));
+        rows.put("Services", shownBy("RegistrationLimitsTest"));
+        rows.put("Instances", shownBy("RegistrationLimitsTest"));
         rows.put("Instances per batch", holds(20, 8, "1001 instances.*1000", i -> Reply.of(batch("b" + i, 1_001))));
         rows.put("Metadata of an instance, service or cluster", holds(20, 8, "Metadata.*8192", BoundsIT::registered));
         rows.put("Override metadata", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));
@@ -148,8 +148,8 @@ class BoundsIT {
         // A snapshot holds copies of all instances for a moment, which would be taken for what a row has left.
         server = TestServer.forkWithHeap(
                 HEAP_MEGABYTES, "--registry.limits.persistent-percent=1", "--registry.distro.snapshot-interval=1h");
-        http = new Http(server);
-        client = Naming.on(server.port());
+        http = new AdminHttp(server);
+        client = NamingClient.on(server.port());
         pushes = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         ok("InstanceResponse", client.register("one", "10.0.0.1", 1));
         for (int i = 0; i < LARGE_SERVICES; i++) {

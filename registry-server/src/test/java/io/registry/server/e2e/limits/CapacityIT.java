@@ -5,9 +5,9 @@ import static io.registry.server.testkit.RawConnections.head;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.TestServer;
@@ -55,7 +55,7 @@ class CapacityIT {
     private RawConnections clients;
 
     /** Connected before anything is short. */
-    private Naming application;
+    private NamingClient application;
 
     /** The exhausted member's metrics before the test, because an earlier one may have left the same log line. */
     private String metricsBefore;
@@ -101,7 +101,7 @@ class CapacityIT {
         bystander = others.get(1);
         metricsBefore = metrics(exhausted);
         clients = new RawConnections(exhausted.port());
-        application = Naming.on(exhausted.port());
+        application = NamingClient.on(exhausted.port());
     }
 
     @AfterEach
@@ -113,7 +113,7 @@ class CapacityIT {
     @Test
     @Order(1)
     void slowNames() throws IOException, InterruptedException {
-        Http http = new Http(exhausted);
+        AdminHttp http = new AdminHttp(exhausted);
         try (SlowHostsFile dns = new SlowHostsFile(hostsFile(exhausted.port()))) {
             for (int i = 0; i < 24; i++) {
                 http.send(
@@ -158,7 +158,8 @@ class CapacityIT {
     @Test
     @Order(4)
     void threads() throws IOException {
-        new Http(exhausted).send("POST", "/v1/cs/configs", "dataId", "d", "group", "g", "content", "x".repeat(12_000));
+        new AdminHttp(exhausted)
+                .send("POST", "/v1/cs/configs", "dataId", "d", "group", "g", "content", "x".repeat(12_000));
         clients.open(4, get("/v1/cs/configs?dataId=d&group=g").repeat(800));
 
         survives("http-threads", () -> {});
@@ -217,7 +218,7 @@ class CapacityIT {
         };
         restarted.kill();
         ok("InstanceResponse", application.register(resource, "127.0.0.11", 1));
-        new Http(bystander)
+        new AdminHttp(bystander)
                 .send(
                         "POST",
                         "/v1/ns/instance",
@@ -239,7 +240,7 @@ class CapacityIT {
                 () -> lists(resource, "127.0.0.11")
                         && lists(resource + "-persistent", "127.0.0.12")
                         && lists(resource + "-later", "127.0.0.13"));
-        try (Naming other = Naming.on(restarted.port())) {
+        try (NamingClient other = NamingClient.on(restarted.port())) {
             ok("InstanceResponse", other.register(resource + "-back", "127.0.0.14", 1));
             await(
                     "heard by the exhausted member",
@@ -250,7 +251,7 @@ class CapacityIT {
         await("the log names " + resource, meanwhile, () -> exhausted.log().contains("resource=" + resource));
         assertThat(timesReached(resource, metrics(exhausted))).isGreaterThan(timesReached(resource, metricsBefore));
         assertAnswers("/v3/admin/core/state/problems");
-        assertThat(new Http(bystander).send("GET", "/v3/admin/core/state/problems"))
+        assertThat(new AdminHttp(bystander).send("GET", "/v3/admin/core/state/problems"))
                 .contains(exhausted.address() + " " + resource);
         assertThat(exhausted.log()).doesNotContain("OutOfMemoryError", " ERROR ");
     }
@@ -273,8 +274,8 @@ class CapacityIT {
     }
 
     private boolean lists(String service, String ip) {
-        String group = service.endsWith("-persistent") ? "DEFAULT_GROUP" : Naming.GROUP;
-        return new Http(restarted)
+        String group = service.endsWith("-persistent") ? "DEFAULT_GROUP" : NamingClient.GROUP;
+        return new AdminHttp(restarted)
                 .exchange("GET", "/v1/ns/instance/list", "serviceName", service, "groupName", group)
                 .body()
                 .contains(ip);
@@ -285,7 +286,7 @@ class CapacityIT {
     }
 
     private static String metrics(TestServer member) {
-        return new Http(member).send("GET", "/actuator/prometheus");
+        return new AdminHttp(member).send("GET", "/actuator/prometheus");
     }
 
     private static double timesReached(String resource, String metrics) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class ConnectionLimitsTest {
     private static final int PENDING_MAX = 8;
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     private final List<SdkConnection> opened = new ArrayList<>();
 
@@ -43,7 +43,7 @@ class ConnectionLimitsTest {
                 "--registry.limits.connections-per-address=3",
                 "--registry.limits.connections-per-application=2",
                 "--registry.limits.connections-pending=" + PENDING_MAX);
-        http = new Http(server);
+        http = new AdminHttp(server);
     }
 
     @AfterAll

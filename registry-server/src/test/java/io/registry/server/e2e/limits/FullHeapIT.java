@@ -1,10 +1,10 @@
 package io.registry.server.e2e.limits;
 
-import static io.registry.server.testkit.Naming.instance;
+import static io.registry.server.testkit.NamingClient.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ class FullHeapIT {
     @Test
     void theServerEndsAndReportsTheReason() {
         try (TestServer server = TestServer.forkWithHeap(128);
-                Naming client = Naming.on(server.port())) {
+                NamingClient client = NamingClient.on(server.port())) {
             List<Map<String, Object>> instances = IntStream.range(0, 1_000)
                     .mapToObj(i -> instance("10.0.0.1", i, "metadata", Map.of("pad", "x".repeat(900))))
                     .toList();

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.distro.sim.engine.Seeds;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -71,7 +71,7 @@ class GrpcFuzzIT {
 
     @Test
     void aMessageBeyondTheBoundEndsTheCallOnly() {
-        try (Naming client = Naming.on(server.port())) {
+        try (NamingClient client = NamingClient.on(server.port())) {
             byte[] huge = new byte[MESSAGE_BYTES_MAX + 1_000_000];
             Status.Code code = null;
             try {
@@ -145,7 +145,7 @@ class GrpcFuzzIT {
     }
 
     private static void nothingLeft() {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         for (String figure : List.of("connections", "instances", "subscribers", "services")) {
             Await.until(
                     "no " + figure + " left:\n" + metrics(http),
@@ -156,7 +156,7 @@ class GrpcFuzzIT {
         }
     }
 
-    private static String metrics(Http http) {
+    private static String metrics(AdminHttp http) {
         return String.join(
                 "\n",
                 http.send("GET", "/actuator/prometheus")

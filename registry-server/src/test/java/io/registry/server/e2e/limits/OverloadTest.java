@@ -5,7 +5,7 @@ import static io.registry.server.testkit.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -25,9 +25,9 @@ class OverloadTest {
     @Test
     void commandsBeyondTheQueueAreRefusedAndTheRestIsServed() throws Exception {
         try (TestServer server = TestServer.start("--registry.limits.loop-queue=16", "--registry.grpc.workers=16")) {
-            List<Naming> clients = new ArrayList<>();
+            List<NamingClient> clients = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS; i++) {
-                clients.add(Naming.on(server.port()));
+                clients.add(NamingClient.on(server.port()));
             }
             List<Message> refusals = new ArrayList<>();
             long deadline = System.nanoTime() + REFUSAL_MAX.toNanos();
@@ -44,25 +44,25 @@ class OverloadTest {
                 assertThat(refused("InstanceResponse", 503, refusal).text("message"))
                         .isEqualTo("commands waiting: 16 (expected: fewer; try again later)");
             }
-            Naming last = clients.get(0);
+            NamingClient last = clients.get(0);
             ok("InstanceResponse", last.register("after", "10.0.0.1", 1));
             assertThat(last.query("after").addresses()).containsExactly("10.0.0.1:1");
             assertThat(server.log()).doesNotContain("Exception");
-            clients.stream().map(Naming::connection).forEach(SdkConnection::close);
+            clients.stream().map(NamingClient::connection).forEach(SdkConnection::close);
         }
     }
 
-    private static List<Message> storm(List<Naming> clients, int port) throws Exception {
+    private static List<Message> storm(List<NamingClient> clients, int port) throws Exception {
         List<CompletableFuture<Message>> answers = new ArrayList<>();
         for (int i = 0; i < AT_ONCE; i++) {
             for (int client = 0; client < clients.size(); client++) {
-                Naming naming = clients.get(client);
+                NamingClient naming = clients.get(client);
                 String body = naming.body(
                         "storm-" + i,
                         "type",
                         "registerInstance",
                         "instance",
-                        Naming.instance("10.0.1." + client, port));
+                        NamingClient.instance("10.0.1." + client, port));
                 answers.add(naming.connection().requestAsync("InstanceRequest", body));
             }
         }

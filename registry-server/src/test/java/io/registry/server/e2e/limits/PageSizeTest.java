@@ -9,7 +9,7 @@ import io.registry.client.RegistryClient;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.PageBody;
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -30,7 +30,7 @@ class PageSizeTest {
 
     @Test
     void listsOfInstancesAreNotShortened(TestServer server) {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         String service = Unique.name("paged");
         String query = "?pageNo=1&pageSize=" + Integer.MAX_VALUE + "&clusterName=DEFAULT&serviceName=DEFAULT_GROUP@@"
                 + service;
@@ -62,7 +62,7 @@ class PageSizeTest {
     void largePageBehindTheEndOfAMergedListIsEmpty(TestServer server) {
         String query = "?pageNo=2&pageSize=9999&groupName=G&dataId=" + Unique.name("paged");
 
-        assertThat(new Http(server)
+        assertThat(new AdminHttp(server)
                         .form("GET", "/v3/admin/cs/config/listeners" + query, "")
                         .body())
                 .contains("\"pageItems\":[]");

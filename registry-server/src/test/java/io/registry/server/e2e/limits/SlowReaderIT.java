@@ -1,13 +1,13 @@
 package io.registry.server.e2e.limits;
 
-import static io.registry.server.testkit.Naming.instance;
+import static io.registry.server.testkit.NamingClient.instance;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,10 +32,10 @@ class SlowReaderIT {
     void aClientThatDoesNotReadCostsLittleAndGetsTheNewestStateLater() {
         // It stays silent for as long as this takes, on whatever machine.
         try (TestServer server = TestServer.fork("--registry.connection.idle-probe-after=300s");
-                Naming heavy = Naming.on(server.port());
-                Naming changing = Naming.on(server.port());
-                Naming fast = Naming.on(server.port());
-                Naming slow = Naming.on(server.port())) {
+                NamingClient heavy = NamingClient.on(server.port());
+                NamingClient changing = NamingClient.on(server.port());
+                NamingClient fast = NamingClient.on(server.port());
+                NamingClient slow = NamingClient.on(server.port())) {
             String service = "svc";
             ok("BatchInstanceResponse", heavy.batch(service, bigInstances()));
             ok("SubscribeServiceResponse", slow.subscribe(service));
@@ -66,21 +66,21 @@ class SlowReaderIT {
     void manyClientsThatDoNotReadEndAndTheOthersGetPushesMeanwhile() {
         // What clients have not taken may take a quarter of the heap.
         try (TestServer server = TestServer.forkWithHeap(200);
-                Naming heavy = Naming.on(server.port());
-                Naming changing = Naming.on(server.port());
-                Naming other = Naming.on(server.port())) {
+                NamingClient heavy = NamingClient.on(server.port());
+                NamingClient changing = NamingClient.on(server.port());
+                NamingClient other = NamingClient.on(server.port())) {
             ok("BatchInstanceResponse", heavy.batch("large", bigInstances()));
             ok("SubscribeServiceResponse", other.subscribe("small"));
             ok("SubscribeServiceResponse", other.subscribe("large", "small"));
-            List<Naming> deaf = new ArrayList<>();
+            List<NamingClient> deaf = new ArrayList<>();
             for (int i = 0; i < DEAF; i++) {
-                Naming client = Naming.on(server.port());
+                NamingClient client = NamingClient.on(server.port());
                 client.connection().handPushesTo(push -> {});
                 client.connection().stopReading();
                 ok("SubscribeServiceResponse", client.subscribe("large"));
                 deaf.add(client);
             }
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
 
             int version = 0;
             while (!server.log().contains("client does not read and outbound memory is full")) {

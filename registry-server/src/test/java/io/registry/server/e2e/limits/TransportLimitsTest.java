@@ -3,8 +3,8 @@ package io.registry.server.e2e.limits;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
@@ -82,7 +82,7 @@ class TransportLimitsTest {
 
     @Test
     void aLongBodyIsTakenWholeWhereTheLimitAllowsIt() {
-        Http http = new Http(server);
+        AdminHttp http = new AdminHttp(server);
         String form = "serviceName=long-body&ip=10.0.0.1&port=1&unknown=" + "x".repeat(36 * 1024 * 1024);
 
         assertThat(http.post("/v1/ns/instance", form).body()).isEqualTo("ok");

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Envelope;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -39,15 +39,15 @@ class UnfinishedMessagesIT {
     private static final long ALL_BYTES_MAX = 64L * MB;
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     private final List<UnendedCalls> transports = new ArrayList<>();
-    private Naming other;
+    private NamingClient other;
 
     @BeforeAll
     static void start() {
         server = TestServer.forkWithHeap(160);
-        http = new Http(server);
+        http = new AdminHttp(server);
     }
 
     @AfterAll
@@ -57,7 +57,7 @@ class UnfinishedMessagesIT {
 
     @BeforeEach
     void anotherIsConnected() {
-        other = Naming.on(server.port());
+        other = NamingClient.on(server.port());
     }
 
     @AfterEach

@@ -3,7 +3,7 @@ package io.registry.server.e2e.naming;
 import static io.registry.server.testkit.WireAssert.ok;
 
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ final class GrpcActor implements Actor {
     private final Random random;
     private final Map<String, List<Host>> published = new HashMap<>();
     private final Map<Variant, Message> subscribed = new LinkedHashMap<>();
-    private Naming client;
+    private NamingClient client;
 
     /** How often the connection was lost. What was published before is gone once the server notices, not at once. */
     private int life;
@@ -39,7 +39,7 @@ final class GrpcActor implements Actor {
         this.number = number;
         this.services = services;
         this.random = new Random(seed);
-        this.client = Naming.on(port);
+        this.client = NamingClient.on(port);
     }
 
     @Override
@@ -71,7 +71,7 @@ final class GrpcActor implements Actor {
             published.clear();
             subscribed.clear();
             life++;
-            client = Naming.on(port);
+            client = NamingClient.on(port);
         }
     }
 

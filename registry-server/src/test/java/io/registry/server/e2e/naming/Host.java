@@ -1,6 +1,6 @@
 package io.registry.server.e2e.naming;
 
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ record Host(String ip, int port, String cluster, int weight, boolean enabled) {
 
     /** Returns the instance as SDKs send it. */
     Map<String, Object> instance() {
-        return Naming.instance(
+        return NamingClient.instance(
                 ip, port, "clusterName", cluster, "weight", weight, "enabled", enabled, "metadata", metadata());
     }
 

@@ -1,7 +1,7 @@
 package io.registry.server.e2e.naming;
 
-import io.registry.server.testkit.Http;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.NamingClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,13 +16,13 @@ final class HttpActor implements Actor {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String METADATA = JSON.writeValueAsString(Host.metadata());
 
-    private final Http http;
+    private final AdminHttp http;
     private final int number;
     private final List<String> services;
     private final Random random;
     private final Map<String, Map<Integer, Host>> published = new TreeMap<>();
 
-    HttpActor(Http http, int number, List<String> services, long seed) {
+    HttpActor(AdminHttp http, int number, List<String> services, long seed) {
         this.http = http;
         this.number = number;
         this.services = services;
@@ -67,7 +67,7 @@ final class HttpActor implements Actor {
                 "PUT",
                 "/v1/ns/instance/beat",
                 "serviceName",
-                Naming.GROUP + "@@" + service,
+                NamingClient.GROUP + "@@" + service,
                 "ip",
                 host.ip(),
                 "port",
@@ -81,7 +81,7 @@ final class HttpActor implements Actor {
     }
 
     private void seeOwn(String service, Map<Integer, Host> own) {
-        String answer = http.send("GET", "/v1/ns/instance/list", "serviceName", Naming.GROUP + "@@" + service);
+        String answer = http.send("GET", "/v1/ns/instance/list", "serviceName", NamingClient.GROUP + "@@" + service);
         List<JsonNode> hosts = new ArrayList<>();
         JSON.readTree(answer).required("hosts").forEach(host -> {
             if (host.required("ip").asString().equals(ip())) {
@@ -95,7 +95,7 @@ final class HttpActor implements Actor {
 
     private Object[] parameters(String service, Host host) {
         return new Object[] {
-            "serviceName", Naming.GROUP + "@@" + service,
+            "serviceName", NamingClient.GROUP + "@@" + service,
             "ip", host.ip(),
             "port", host.port(),
             "clusterName", host.cluster(),

@@ -2,8 +2,8 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -20,7 +20,7 @@ class OverrideIT {
     private static final String DONE = "{\"code\":0,\"message\":\"success\",\"data\":\"ok\"}";
 
     private static TestServer server;
-    private static Http http;
+    private static AdminHttp http;
 
     @BeforeAll
     static void start() {
@@ -28,7 +28,7 @@ class OverrideIT {
                 "--registry.override.incarnation-gap=3s",
                 "--registry.distro.owner-lease=1s",
                 "--registry.distro.snapshot-interval=1s");
-        http = new Http(server);
+        http = new AdminHttp(server);
     }
 
     @AfterAll

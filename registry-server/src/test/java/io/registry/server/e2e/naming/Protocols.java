@@ -2,9 +2,9 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
@@ -33,9 +33,9 @@ final class Protocols implements AutoCloseable {
     private static final Pattern LITERAL =
             Pattern.compile("true|false|-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
-    private final Http http;
+    private final AdminHttp http;
     private final Random random;
-    private final List<Naming> clients = new ArrayList<>();
+    private final List<NamingClient> clients = new ArrayList<>();
     private final Map<String, Protocol> ephemeral = new LinkedHashMap<>();
     private final Map<String, Protocol> persistent = new LinkedHashMap<>();
 
@@ -47,7 +47,7 @@ final class Protocols implements AutoCloseable {
     }
 
     Protocols(TestServer server, Random random) {
-        this.http = new Http(server);
+        this.http = new AdminHttp(server);
         this.random = random;
         for (String path :
                 List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/client/ns/instance", "/v3/admin/ns/instance")) {
@@ -57,11 +57,11 @@ final class Protocols implements AutoCloseable {
         for (String path : List.of("/v1/ns/instance/beat", "/v2/ns/instance/beat")) {
             ephemeral.put(path, written -> refusal(form("PUT", path, beat(written))));
         }
-        Naming single = client(server);
+        NamingClient single = client(server);
         ephemeral.put(
                 "InstanceRequest",
                 written -> refusal(send(single, "InstanceRequest", written, "\"instance\":" + instance(written))));
-        Naming batch = client(server);
+        NamingClient batch = client(server);
         ephemeral.put(
                 "BatchInstanceRequest",
                 written -> refusal(
@@ -84,11 +84,11 @@ final class Protocols implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(Naming::close);
+        clients.forEach(NamingClient::close);
     }
 
-    private Naming client(TestServer server) {
-        Naming client = Naming.on(server.port());
+    private NamingClient client(TestServer server) {
+        NamingClient client = NamingClient.on(server.port());
         clients.add(client);
         return client;
     }
@@ -138,7 +138,7 @@ final class Protocols implements AutoCloseable {
         return form;
     }
 
-    private Message send(Naming client, String type, Map<String, String> written, String instance) {
+    private Message send(NamingClient client, String type, Map<String, String> written, String instance) {
         StringJoiner body = new StringJoiner(",", "{", "}");
         OF_SERVICE.forEach(name -> {
             String value = written.get(name);

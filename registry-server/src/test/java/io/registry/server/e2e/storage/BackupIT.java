@@ -2,9 +2,9 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.DataInputStream;
@@ -44,7 +44,7 @@ class BackupIT {
         Path again = directory.resolve("again.backup");
         try (TestServer old = TestServer.start();
                 TestServer fresh = TestServer.fork()) {
-            fill(new Http(old));
+            fill(new AdminHttp(old));
 
             Ended saved = command("backup", "--server=" + old.address(), file.toString());
             assertThat(saved.status).as(saved.output).isZero();
@@ -83,7 +83,7 @@ class BackupIT {
     @Tag("long")
     void aFullServerRestoresItsOwnBackupAndASmallerOneSaysWhatItNeeds() throws IOException, InterruptedException {
         try (TestServer server = TestServer.forkWithHeap(256, "--registry.limits.persistent-percent=35")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             String content = "&content=" + "%E9%85%8D".repeat(100_000);
             int entries = 0;
             while (http.post("/v1/cs/configs", "group=G&dataId=e" + entries + content)
@@ -115,7 +115,8 @@ class BackupIT {
         byte[] damaged = whole.clone();
         damaged[whole.length / 2] ^= 1;
         Path bad = Files.write(directory.resolve("bad.backup"), damaged);
-        new Http(fresh).send("POST", "/v1/console/namespaces", "customNamespaceId", "mine", "namespaceName", "mine");
+        new AdminHttp(fresh)
+                .send("POST", "/v1/console/namespaces", "customNamespaceId", "mine", "namespaceName", "mine");
 
         Ended occupied = command("restore", "--server=" + fresh.address(), file.toString());
         assertThat(occupied.status).isEqualTo(1);
@@ -145,7 +146,7 @@ class BackupIT {
         try (TestServer old = TestServer.start();
                 TestCluster cluster = TestCluster.start(3)) {
             for (int i = 0; i < 100; i++) {
-                register(new Http(old), "orders", i);
+                register(new AdminHttp(old), "orders", i);
             }
             assertThat(command("backup", "--server=" + old.address(), file.toString()).status)
                     .isZero();
@@ -157,7 +158,7 @@ class BackupIT {
                 Await.until(
                         "all instances on " + node.address(),
                         Duration.ofSeconds(20),
-                        () -> new Http(node)
+                        () -> new AdminHttp(node)
                                 .send("GET", "/v1/ns/instance/list", "serviceName", "orders")
                                 .contains("\"ip\":\"10.0.0.99\""));
             }
@@ -168,7 +169,7 @@ class BackupIT {
     @Test
     void aBackupAmidWritesIsOfOneMoment() throws IOException, InterruptedException {
         try (TestServer server = TestServer.start()) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             AtomicBoolean over = new AtomicBoolean();
             Thread writer = new Thread(() -> {
                 for (int i = 0; i < 250 && !over.get(); i++) {
@@ -193,7 +194,7 @@ class BackupIT {
         }
     }
 
-    private static void fill(Http http) {
+    private static void fill(AdminHttp http) {
         for (int s = 0; s < SERVICES; s++) {
             for (int i = 0; i < INSTANCES; i++) {
                 register(http, "s" + s, i);
@@ -230,7 +231,7 @@ class BackupIT {
                 "{\"set\":\"by an operator\"}");
     }
 
-    private static void register(Http http, String service, int number) {
+    private static void register(AdminHttp http, String service, int number) {
         http.send(
                 "POST",
                 "/v1/ns/instance",
@@ -252,15 +253,15 @@ class BackupIT {
         for (int s = 0; s < SERVICES; s++) {
             assertThat(hosts(other, "s" + s)).isEqualTo(hosts(one, "s" + s));
         }
-        assertThat(new Http(other).send("GET", "/v1/ns/service", "serviceName", "s1"))
-                .isEqualTo(new Http(one).send("GET", "/v1/ns/service", "serviceName", "s1"));
+        assertThat(new AdminHttp(other).send("GET", "/v1/ns/service", "serviceName", "s1"))
+                .isEqualTo(new AdminHttp(one).send("GET", "/v1/ns/service", "serviceName", "s1"));
         assertThat(hosts(other, "s3")).contains("by an operator");
-        assertThat(new Http(other).send("GET", "/v1/ns/operator/switches"))
+        assertThat(new AdminHttp(other).send("GET", "/v1/ns/operator/switches"))
                 .contains("\"defaultPushCacheMillis\":12000");
     }
 
     private static String hosts(TestServer server, String service) {
-        String answer = new Http(server).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String answer = new AdminHttp(server).send("GET", "/v1/ns/instance/list", "serviceName", service);
         // The time of the last change is each server's own.
         return answer.replaceAll("\"lastRefTime\":\\d+", "");
     }

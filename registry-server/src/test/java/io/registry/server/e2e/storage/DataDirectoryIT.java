@@ -2,7 +2,7 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Http;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SmallDisk;
 import io.registry.server.testkit.TestServer;
@@ -23,7 +23,7 @@ class DataDirectoryIT {
     private static final String SERVICE = "kept";
 
     private final TestServer server = TestServer.prepare(Ports.free(), 512, "");
-    private final Http http = new Http(server);
+    private final AdminHttp http = new AdminHttp(server);
 
     @AfterEach
     void end() {

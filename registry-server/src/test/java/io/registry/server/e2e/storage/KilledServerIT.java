@@ -1,8 +1,8 @@
 package io.registry.server.e2e.storage;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.PersistentWriter;
 import io.registry.server.testkit.TestServer;
-import io.registry.server.testkit.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +38,9 @@ class KilledServerIT {
         Random random = new Random(seed);
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
         try (TestServer server = TestServer.fork()) {
-            List<Writer> writers = new ArrayList<>();
+            List<PersistentWriter> writers = new ArrayList<>();
             for (int i = 0; i < WRITERS; i++) {
-                Writer writer = new Writer(i, seed);
+                PersistentWriter writer = new PersistentWriter(i, seed);
                 writer.prepare(server);
                 writers.add(writer);
             }

@@ -14,8 +14,8 @@ import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSchedule;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.ScheduledBackups;
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +52,7 @@ class ScheduledBackupsTest {
                 "--registry.backup.directory=" + backups,
                 "--registry.backup.interval=1s",
                 "--registry.backup.keep=2")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             http.send("POST", "/v1/cs/configs?dataId=d&group=g&content=text");
             Await.until("a problem", SOON, () -> http.send("GET", PROBLEMS).contains("the last attempt failed"));
             assertThat(http.send("GET", "/actuator/prometheus"))
@@ -83,7 +83,7 @@ class ScheduledBackupsTest {
                 "--registry.backup.directory=" + directory,
                 "--registry.backup.interval=1s",
                 "--registry.backup.keep=1")) {
-            Http http = new Http(server);
+            AdminHttp http = new AdminHttp(server);
             String entry = "/v1/cs/configs?dataId=d&group=g&content=text";
             http.send("POST", entry);
             Set<Path> seen = new HashSet<>(files(directory));

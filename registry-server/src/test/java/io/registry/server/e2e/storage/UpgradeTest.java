@@ -2,8 +2,8 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class UpgradeTest {
             assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
                     .as("audit log")
                     .contains("127.0.1.4");
-            new Http(server)
+            new AdminHttp(server)
                     .anonymous(HttpRequest.newBuilder(server.url("/v1/ns/service?serviceName=upgraded"))
                             .header("Authorization", RELEASED_LOGIN)
                             .POST(HttpRequest.BodyPublishers.noBody()));
@@ -66,7 +66,7 @@ class UpgradeTest {
     @MethodSource("releases")
     void aReleasedBackupIsRestoredWhole(String release) throws IOException {
         try (TestServer server = TestServer.start(NO_EXPIRY)) {
-            HttpResponse<String> restored = new Http(server)
+            HttpResponse<String> restored = new AdminHttp(server)
                     .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
                             .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
 
@@ -84,7 +84,7 @@ class UpgradeTest {
                             .isEqualTo(withoutTime(withEntryCounts(release, pathAndBody[1])));
                 });
         for (String user : List.of("snapshot", "tail")) {
-            assertThat(new Http(server)
+            assertThat(new AdminHttp(server)
                             .post("/v1/auth/login", "username=" + user + "&password=password+of+" + user)
                             .body())
                     .contains("accessToken");
@@ -104,7 +104,7 @@ class UpgradeTest {
     }
 
     private static String get(TestServer server, String path) {
-        return new Http(server)
+        return new AdminHttp(server)
                 .anonymous(HttpRequest.newBuilder(server.url(path)).header("Authorization", RELEASED_LOGIN))
                 .body();
     }

@@ -3,10 +3,10 @@ package io.registry.server.e2e.storage;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
-import io.registry.server.testkit.Naming;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ class WarmRestartIT {
 
     private final TestServer server = TestServer.fork(
             "--registry.distro.owner-lease=" + LEASE.toSeconds() + "s", "--registry.distro.snapshot-interval=1s");
-    private final Http http = new Http(server);
+    private final AdminHttp http = new AdminHttp(server);
 
     @AfterEach
     void end() {
@@ -41,8 +41,8 @@ class WarmRestartIT {
     @Test
     @Tag("long")
     void aKilledServerRemembersItsInstancesAndForgetsThoseThatStayAway() {
-        Naming returning = Naming.on(server.port());
-        Naming staying = Naming.on(server.port());
+        NamingClient returning = NamingClient.on(server.port());
+        NamingClient staying = NamingClient.on(server.port());
         ok("InstanceResponse", returning.register(SERVICE, "10.0.0.1", 1));
         ok("InstanceResponse", staying.register(SERVICE, "10.0.0.2", 2));
         http("POST", "/v1/ns/instance");
@@ -53,8 +53,8 @@ class WarmRestartIT {
         staying.close();
         server.restart();
 
-        try (Naming consumer = Naming.on(server.port());
-                Naming returned = Naming.on(server.port())) {
+        try (NamingClient consumer = NamingClient.on(server.port());
+                NamingClient returned = NamingClient.on(server.port())) {
             assertThat(consumer.query(SERVICE).addresses()).containsExactly("10.0.0.1:1", "10.0.0.2:2", "10.0.0.3:3");
             assertThat(consumer.subscribe(SERVICE).addresses())
                     .containsExactly("10.0.0.1:1", "10.0.0.2:2", "10.0.0.3:3");
@@ -74,20 +74,20 @@ class WarmRestartIT {
     @Test
     @Tag("long")
     void anOrderlyStopRemembersToo() {
-        try (Naming client = Naming.on(server.port())) {
+        try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
             server.stop();
         }
         server.restart();
 
-        try (Naming consumer = Naming.on(server.port())) {
+        try (NamingClient consumer = NamingClient.on(server.port())) {
             assertThat(consumer.query(SERVICE).addresses()).containsExactly("10.0.0.1:1");
         }
     }
 
     @Test
     void whatWasDeregisteredDoesNotComeBack() {
-        try (Naming client = Naming.on(server.port())) {
+        try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
             ok("InstanceResponse", client.register("other", "10.0.0.1", 1));
             awaitSnapshotOf("other");
@@ -98,7 +98,7 @@ class WarmRestartIT {
         }
         server.restart();
 
-        try (Naming consumer = Naming.on(server.port())) {
+        try (NamingClient consumer = NamingClient.on(server.port())) {
             assertThat(consumer.query(SERVICE).hosts()).isEmpty();
             assertThat(consumer.query("other").addresses()).containsExactly("10.0.0.1:1");
         }
@@ -111,14 +111,14 @@ class WarmRestartIT {
                 List.of(whole -> new byte[0], whole -> Arrays.copyOf(whole, whole.length / 2), WarmRestartIT::flipped);
         // A new snapshot each time: one that is older than the lease is not read.
         for (UnaryOperator<byte[]> damage : damages) {
-            try (Naming client = Naming.on(server.port())) {
+            try (NamingClient client = NamingClient.on(server.port())) {
                 ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
                 awaitSnapshotOf(SERVICE);
                 server.kill();
             }
             Files.write(snapshot(), damage.apply(Files.readAllBytes(snapshot())));
             server.restart();
-            try (Naming client = Naming.on(server.port())) {
+            try (NamingClient client = NamingClient.on(server.port())) {
                 assertThat(client.query(SERVICE).hosts()).isEmpty();
             }
         }
@@ -136,7 +136,7 @@ class WarmRestartIT {
     }
 
     /** Beats as an old client does, and registers again when it is asked to, until the silent instance has left. */
-    private void beatUntilGone(Naming consumer) {
+    private void beatUntilGone(NamingClient consumer) {
         Await.until("10.0.0.2:2 has left", LEASE.multipliedBy(2), () -> {
             if (http("PUT", "/v1/ns/instance/beat").contains("20404")) {
                 http("POST", "/v1/ns/instance");

@@ -1,0 +1,53 @@
+package io.registry.server.e2e.access;
+
+import static io.registry.server.testkit.WireAssert.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A node without access control: items A07 and A08. */
+@ExtendWith(SharedServer.class)
+class OpenAccessTest {
+
+    private static final String TOKEN = "a.b.c";
+
+    private final TestServer server;
+    private final AdminHttp http;
+
+    OpenAccessTest(TestServer server) {
+        this.server = server;
+        this.http = new AdminHttp(server);
+    }
+
+    @Test
+    void a07ALoginThatFailsIsNo200() {
+        HttpResponse<String> answer = http.post("/v1/auth/users/login?username=u", "password=wrong&");
+
+        assertThat(answer.statusCode()).isEqualTo(403);
+        assertThat(answer.body()).startsWith("user not found!");
+    }
+
+    @Test
+    void a08AnyTokenIsAsGoodAsNone() {
+        String service = Unique.name("svc");
+        try (NamingClient client = NamingClient.on(server.port())) {
+            String body =
+                    client.body(service, "type", "registerInstance", "instance", NamingClient.instance("10.0.0.1", 1));
+
+            ok(
+                    "InstanceResponse",
+                    client.connection().request("InstanceRequest", body, Map.of("accessToken", TOKEN, "app", "x")));
+            assertThat(client.query(service).addresses()).containsExactly("10.0.0.1:1");
+            assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", "G1@@" + service, "accessToken", TOKEN))
+                    .contains("\"10.0.0.1\"");
+        }
+    }
+}

@@ -1,0 +1,275 @@
+package io.registry.server.e2e.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Taking changes of configuration entries back over HTTP. Each test has a namespace of its own. */
+@ExtendWith(SharedServer.class)
+class ConfigRollbackTest {
+
+    private static final String HISTORY = "/v3/admin/cs/history";
+    private static final String ENTRY = "/v3/admin/cs/config";
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private final TestServer server;
+    private final AdminHttp http;
+    private final String namespace = Unique.name("past");
+
+    ConfigRollbackTest(TestServer server) {
+        this.server = server;
+        http = new AdminHttp(server);
+    }
+
+    @Test
+    void aListenerHearsARollbackWhichIsAuditedAndCanBeTakenBack() {
+        publish("a&type=yaml", "good");
+        publish("a&type=json", "bad");
+        String nid = newest("a").path("id").asString();
+        try (ConfigClient listener = ConfigClient.on(server, "G")) {
+            listener.ask(
+                    "ConfigBatchListenRequest",
+                    "",
+                    "configListenContexts",
+                    List.of(Map.of("dataId", "a", "group", "G", "tenant", namespace, "md5", md5("a"))));
+
+            data("POST", HISTORY + "/rollback", "dataId=a&nid=" + nid + "&casMd5=" + md5("a"));
+
+            assertThat(listener.awaitChange().text("dataId")).isEqualTo("a");
+        }
+        assertThat(text("a")).isEqualTo("good");
+        assertThat(data("GET", ENTRY, "dataId=a").path("type").asString()).isEqualTo("yaml");
+        awaitAudit(namespace + "@@G@@a version=" + nid);
+
+        data(
+                "POST",
+                HISTORY + "/rollback",
+                "dataId=a&nid=" + newest("a").path("id").asString());
+        assertThat(text("a")).isEqualTo("bad");
+    }
+
+    @Test
+    void aRollbackWhoseConditionFailsChangesNothing() {
+        publish("a", "one");
+        String stale = md5("a");
+        publish("a", "two");
+        String rollback = "dataId=a&nid=" + newest("a").path("id").asString();
+
+        assertThat(List.of(
+                        send("POST", HISTORY + "/rollback", rollback + "&casMd5=" + stale),
+                        send("POST", HISTORY + "/rollback", rollback + "&casMd5="),
+                        withHeader(rollback, stale),
+                        withHeader(rollback + "&casMd5=" + stale, md5("a")),
+                        send("POST", HISTORY + "/rollback", "dataId=a&nid=" + Long.MAX_VALUE),
+                        send("POST", HISTORY + "/rollback", "dataId=a&nid=last")))
+                .extracting(answer -> answer.statusCode() + " " + json(answer).path("code"))
+                .containsExactly("409 20005", "409 20005", "409 20005", "400 20002", "404 20004", "400 20002");
+        assertThat(text("a")).isEqualTo("two");
+    }
+
+    @Test
+    void deletedEntriesAreListedUntilTheyAreRestored() {
+        for (String dataId : List.of("a", "b", "c")) {
+            publish(dataId, "text of " + dataId);
+            data("DELETE", ENTRY, "dataId=" + dataId);
+        }
+        JsonNode page = data("GET", HISTORY + "/deleted", "pageSize=2&pageNo=2");
+        assertThat(page.path("totalCount").intValue()).isEqualTo(3);
+        assertThat(page.findValuesAsString("dataId")).containsExactly("a");
+
+        data(
+                "POST",
+                HISTORY + "/rollback",
+                "dataId=a&casMd5=&nid=" + page.findValue("id").asString());
+
+        assertThat(text("a")).isEqualTo("text of a");
+        assertThat(data("GET", HISTORY + "/deleted", "").findValuesAsString("dataId"))
+                .containsExactly("c", "b");
+    }
+
+    @Test
+    void theDetailHasBothSidesOfEveryChange() {
+        List.of("one", "two", "three").forEach(text -> publish("a", text));
+        assertThat(changes("a")).containsExactly("two>three", "one>two", ">one");
+
+        data("DELETE", ENTRY, "dataId=a");
+        publish("a", "anew");
+        assertThat(changes("a")).containsExactly(">anew", "three>", "two>three", "one>two", ">one");
+    }
+
+    @Test
+    void aNamespaceGoesBackAsItsPreviewShowed() {
+        List.of("changed", "deleted", "kept").forEach(dataId -> publish(dataId, "then"));
+        String at = "atMillis=" + timeAfter("kept");
+        publish("changed", "now");
+        data("DELETE", ENTRY, "dataId=deleted");
+        publish("created", "now");
+
+        JsonNode preview = data("GET", HISTORY + "/rewind", at);
+        assertThat(preview.path("complete").booleanValue()).isTrue();
+        assertThat(preview.findValuesAsString("dataId")).containsExactly("changed", "created", "deleted");
+        assertThat(preview.findValuesAsString("action")).containsExactly("change", "delete", "restore");
+        assertThat(preview.findValue("currentMd5").asString()).isEqualTo(md5("changed"));
+        String nid = preview.findValue("nid").asString();
+        assertThat(data("GET", HISTORY, "dataId=changed&nid=" + nid)
+                        .path("content")
+                        .asString())
+                .isEqualTo("then");
+
+        JsonNode done = data(
+                "POST",
+                HISTORY + "/rewind",
+                at + "&token=" + preview.path("token").asString());
+
+        assertThat(List.of("restoreCount", "changeCount", "deleteCount"))
+                .allMatch(count -> done.path(count).intValue() == 1);
+        assertThat(data("GET", HISTORY + "/configs", "").findValuesAsString("dataId"))
+                .containsExactly("changed", "deleted", "kept")
+                .allMatch(dataId -> text(dataId).equals("then"));
+        awaitAudit(namespace + "@@G@@changed version=" + nid);
+        awaitAudit(namespace + "@@G@@created deleted");
+    }
+
+    @Test
+    void aPlanThatHasChangedSinceItsPreviewIsRefused() {
+        publish("a", "then");
+        String at = "atMillis=" + timeAfter("a");
+        publish("a", "now");
+        String token = data("GET", HISTORY + "/rewind", at).path("token").asString();
+        publish("a", "later");
+
+        assertThat(List.of(token, ""))
+                .allMatch(sent ->
+                        send("POST", HISTORY + "/rewind", at + "&token=" + sent).statusCode() == 409);
+        assertThat(text("a")).isEqualTo("later");
+    }
+
+    @Test
+    void anIncompleteHistoryIsNamedAndNeedsConsent() {
+        publish("busy", "then");
+        publish("calm", "then");
+        String at = "atMillis=" + timeAfter("calm");
+        publish("calm", "now");
+        // One more than an entry keeps.
+        for (int i = 1; i <= 31; i++) {
+            publish("busy", "change " + i);
+        }
+
+        JsonNode preview = data("GET", HISTORY + "/rewind", at + "&pageSize=1");
+        assertThat(preview.path("complete").booleanValue()).isFalse();
+        assertThat(preview.findValuesAsString("dataId")).containsExactly("busy");
+        assertThat(preview.findValuesAsString("action")).containsExactly("unknown");
+        assertThat(send("POST", HISTORY + "/rewind", at).statusCode()).isEqualTo(409);
+        assertThat(text("calm")).isEqualTo("now");
+
+        assertThat(data("POST", HISTORY + "/rewind", at + "&evenIfIncomplete=true")
+                        .path("unknownCount")
+                        .intValue())
+                .isEqualTo(1);
+        assertThat(List.of(text("busy"), text("calm"))).containsExactly("change 31", "then");
+    }
+
+    @Test
+    void aShortListTakesAnyPageSize() {
+        assertThat(send("GET", HISTORY + "/deleted", "pageSize=" + Integer.MAX_VALUE)
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void aRewindNeedsItsNamespaceNamed() {
+        HttpResponse<String> answer = http.post(HISTORY + "/rewind", "namespace=" + namespace + "&atMillis=0");
+
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(answer.body()).contains("namespaceId");
+    }
+
+    /** Returns the time of an entry's last change, once it has passed. */
+    @Test
+    void aRewindRejectsAFilter() {
+        publish("kept", "text");
+        HttpResponse<String> answer =
+                send("POST", HISTORY + "/rewind", "atMillis=0&evenIfIncomplete=true&dataId=other");
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(answer.body()).contains("whole namespace");
+        assertThat(text("kept")).isEqualTo("text");
+    }
+
+    private long timeAfter(String dataId) {
+        long time = newest(dataId).path("modifyTime").longValue();
+        Await.until("the clock advances", SOON, () -> System.currentTimeMillis() > time);
+        return time;
+    }
+
+    private List<String> changes(String dataId) {
+        return data("GET", HISTORY + "/list", "dataId=" + dataId).findValuesAsString("id").stream()
+                .map(nid -> data("GET", HISTORY + "/detail", "dataId=" + dataId + "&nid=" + nid))
+                .map(diff -> diff.path("originalContent").asString() + ">"
+                        + diff.path("updatedContent").asString())
+                .toList();
+    }
+
+    private void awaitAudit(String detail) {
+        Await.until(
+                detail,
+                SOON,
+                () -> http.send("GET", "/v3/admin/core/ops/flight", "limit", 1_000)
+                        .contains(detail));
+    }
+
+    private void publish(String dataId, String text) {
+        data("POST", ENTRY, "dataId=" + dataId + "&content=" + text);
+    }
+
+    private String text(String dataId) {
+        return data("GET", ENTRY, "dataId=" + dataId).path("content").asString();
+    }
+
+    private String md5(String dataId) {
+        return data("GET", ENTRY, "dataId=" + dataId).path("md5").asString();
+    }
+
+    private JsonNode newest(String dataId) {
+        return data("GET", HISTORY + "/list", "dataId=" + dataId).at("/pageItems/0");
+    }
+
+    private JsonNode data(String method, String path, String parameters) {
+        HttpResponse<String> answer = send(method, path, parameters);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return json(answer).path("data");
+    }
+
+    private HttpResponse<String> send(String method, String path, String parameters) {
+        return http.exchange(method, target(path, parameters));
+    }
+
+    private HttpResponse<String> withHeader(String parameters, String casMd5) {
+        return http.anonymous(Administrator.request(server.url(target(HISTORY + "/rollback", parameters)))
+                .header("casMd5", casMd5)
+                .POST(HttpRequest.BodyPublishers.noBody()));
+    }
+
+    private String target(String path, String parameters) {
+        String group = path.endsWith("/rewind") || path.endsWith("/deleted") ? "" : "groupName=G&";
+        return path + "?" + group + "namespaceId=" + namespace + "&" + parameters.replace(' ', '+');
+    }
+
+    private static JsonNode json(HttpResponse<String> answer) {
+        return JsonMapper.shared().readTree(answer.body());
+    }
+}
