@@ -6,6 +6,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
@@ -100,6 +101,11 @@ final class BackupCoverage implements StateCodec.Records {
 
     @Override
     public void drain(Drain drain) {}
+
+    @Override
+    public void importMark(ImportMark mark) {
+        // Marks only describe other records.
+    }
 
     @Override
     public void key(SigningKey key) {}

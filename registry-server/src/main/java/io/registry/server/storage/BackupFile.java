@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -231,6 +232,12 @@ public record BackupFile(
             versions++;
             versionBytes += CommandCodec.encode(new PersistentCommand.RestoreVersion(version)).length;
             changes.version(version);
+        }
+
+        @Override
+        public void importMark(ImportMark mark) {
+            heapBytes += StateBytes.importMark(mark);
+            changes.importMark(mark);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.OverrideTarget;
@@ -115,6 +116,11 @@ final class MissingRecords implements StateCodec.Records {
     public void version(ConfigVersion version) {
         ConfigVersion here = state.history().version(version.id());
         expect(here == null || here.equals(version), "version of", version.key());
+    }
+
+    @Override
+    public void importMark(ImportMark mark) {
+        expect(mark.equals(state.importMarks().get(mark.item())), "import mark of", mark.item());
     }
 
     @Override

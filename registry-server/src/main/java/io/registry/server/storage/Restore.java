@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.HistoryRules;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -103,6 +104,9 @@ public final class Restore {
                             + (present.drains().isEmpty()
                                     ? ""
                                     : present.drains().size() + " drains, ")
+                            + (present.importMarks().isEmpty()
+                                    ? ""
+                                    : present.importMarks().size() + " import marks, ")
                             + "not all of them from this backup (expected: none, as in a new"
                             + " cluster, or what an"
                             + " unfinished restore of the same file has left)");
@@ -240,6 +244,7 @@ public final class Restore {
         private int permissions;
         private int configuration;
         private int drains;
+        private int importMarks;
 
         Comparison(PersistentState present) {
             this.present = present;
@@ -252,7 +257,8 @@ public final class Restore {
                     && users == usersOf(present)
                     && permissions == present.accounts().permissions().size()
                     && configuration == present.configuration().size()
-                    && drains == present.drains().size();
+                    && drains == present.drains().size()
+                    && importMarks == present.importMarks().size();
         }
 
         /** Excludes the administrator, which every cluster has and the backup overwrites. */
@@ -335,6 +341,13 @@ public final class Restore {
         @Override
         public void version(ConfigVersion version) {
             // If the backup has versions, they replace the present ones.
+        }
+
+        @Override
+        public void importMark(ImportMark mark) {
+            if (mark.equals(present.importMarks().get(mark.item()))) {
+                importMarks++;
+            }
         }
 
         @Override

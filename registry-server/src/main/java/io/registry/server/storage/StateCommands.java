@@ -7,6 +7,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -14,6 +15,7 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -81,6 +83,11 @@ final class StateCommands implements StateCodec.Records {
     @Override
     public void version(ConfigVersion version) {
         changes.accept(new PersistentCommand.RestoreVersion(version));
+    }
+
+    @Override
+    public void importMark(ImportMark mark) {
+        changes.accept(new PersistentCommand.SetImportMarks(List.of(mark)));
     }
 
     @Override

@@ -1,20 +1,18 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.EntryLists;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -54,15 +52,21 @@ record EntryApi(RemoteServer server) {
         return new Item(Item.Kind.ENTRY, key.namespace() + "/" + key.group() + "/" + key.dataId());
     }
 
-    /** Before Nacos 3, {@code public} is another namespace than the default one. Its entries come last. */
+    /** See {@link EntryLists#list}. */
     List<Listed> list(String namespace) throws RemoteException, InterruptedException {
-        List<Listed> rows = new ArrayList<>(rows(tenant(namespace), "accurate"));
-        if (!tenant(namespace).equals(namespace)) {
-            rows(namespace, "accurate").stream()
-                    .filter(row -> row.tenant().equals(namespace))
-                    .forEach(rows::add);
-        }
-        return rows;
+        return new EntryLists(server)
+                .list(namespace).stream()
+                        .map(row -> new Listed(
+                                row.key(),
+                                row.tenant(),
+                                mark(
+                                        row.md5(),
+                                        Map.of(
+                                                "type",
+                                                type(row.type()),
+                                                "appName",
+                                                row.application().strip()))))
+                        .toList();
     }
 
     /** Like {@link #list}, with the first row of each key. */
@@ -72,27 +76,8 @@ record EntryApi(RemoteServer server) {
         return index;
     }
 
-    /** Returns the namespaces that have entries. */
-    Set<String> namespaces() throws RemoteException, InterruptedException {
-        Set<String> namespaces = new TreeSet<>();
-        rows("*", "blur").forEach(row -> namespaces.add(row.key().namespace()));
-        return namespaces;
-    }
-
-    private List<Listed> rows(String tenant, String search) throws RemoteException, InterruptedException {
-        Call call = server.speaksV3()
-                ? Call.get(V3 + "/list").with("namespaceId", tenant)
-                : Call.get(V1).with("dataId", "").with("group", "").with("tenant", tenant);
-        return server.list(call.with("search", search), this::listed, row -> List.of(row.key(), row.tenant()));
-    }
-
-    private Listed listed(JsonNode row) throws RemoteException {
-        boolean v3 = server.speaksV3();
-        String tenant = Json.text(row, v3 ? "namespaceId" : "tenant");
-        return new Listed(
-                new ConfigKey(tenant, Json.required(row, v3 ? "groupName" : "group"), Json.required(row, "dataId")),
-                tenant,
-                mark(v3 ? Json.text(row, "md5") : ConfigOperator.md5(Json.text(row, "content")), fields(row)));
+    private static String type(String stated) {
+        return Objects.requireNonNullElse(ConfigOperator.type(stated), ConfigEdit.PLAIN_TEXT);
     }
 
     private static String mark(String md5, Map<String, String> fields) {
@@ -101,11 +86,7 @@ record EntryApi(RemoteServer server) {
 
     /** Returns the row under which a key would be listed. */
     Listed place(ConfigKey key) {
-        return new Listed(key, tenant(key.namespace()), "");
-    }
-
-    private String tenant(String namespace) {
-        return !server.speaksV3() && namespace.equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : namespace;
+        return new Listed(key, new EntryLists(server).tenant(key.namespace()), "");
     }
 
     /** Adds the names of an entry to a call. */
@@ -143,7 +124,7 @@ record EntryApi(RemoteServer server) {
     static Map<String, String> fields(JsonNode row, String type, String description, String tags) {
         return Map.of(
                 "content", Json.text(row, "content"),
-                "type", Objects.requireNonNullElse(ConfigOperator.type(type), ConfigEdit.PLAIN_TEXT),
+                "type", type(type),
                 "appName", Json.text(row, "appName").strip(),
                 "desc", description.strip(),
                 "configTags", String.join(",", new TreeSet<>(ConfigOperator.tags(tags))),

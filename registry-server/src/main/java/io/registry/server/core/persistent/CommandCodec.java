@@ -172,6 +172,12 @@ public final class CommandCodec {
             entry.getRemoveDrainBuilder().setId(remove.id());
         } else if (command instanceof PersistentCommand.ExpireDrains expire) {
             entry.getExpireDrainsBuilder().setAtMillis(expire.atMillis());
+        } else if (command instanceof PersistentCommand.SetImportMarks set) {
+            entry.getSetImportMarksBuilder()
+                    .addAllMarks(
+                            set.marks().stream().map(ValueCodecs::toMessage).toList());
+        } else if (command instanceof PersistentCommand.ClearImportMarks) {
+            entry.setClearImportMarks(PersistentProto.ClearImportMarks.getDefaultInstance());
         } else {
             throw new IllegalStateException(
                     "command: " + command.getClass().getSimpleName() + " (expected: one that CommandCodec maps)");
@@ -370,6 +376,11 @@ public final class CommandCodec {
                 new PersistentCommand.RemoveDrain(entry.getRemoveDrain().getId());
             case EXPIRE_DRAINS ->
                 new PersistentCommand.ExpireDrains(entry.getExpireDrains().getAtMillis());
+            case SET_IMPORT_MARKS ->
+                new PersistentCommand.SetImportMarks(entry.getSetImportMarks().getMarksList().stream()
+                        .map(ValueCodecs::fromMessage)
+                        .toList());
+            case CLEAR_IMPORT_MARKS -> new PersistentCommand.ClearImportMarks();
             case COMMAND_NOT_SET -> null;
         };
     }

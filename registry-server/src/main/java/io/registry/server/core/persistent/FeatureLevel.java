@@ -26,8 +26,11 @@ public final class FeatureLevel {
     /** {@link HistoryRules#LEVEL_5}: a share of the history for each namespace, and versions with their own time. */
     public static final int HISTORY_SHARES = 5;
 
+    /** {@link ImportMark}s. */
+    public static final int IMPORT_MARKS = 6;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = HISTORY_SHARES;
+    public static final int SUPPORTED = IMPORT_MARKS;
 
     private FeatureLevel() {}
 

@@ -621,4 +621,37 @@ public sealed interface PersistentCommand {
             return FeatureLevel.CONFIGURATION;
         }
     }
+
+    /** Creates or replaces import marks, and removes those whose fingerprint is empty. */
+    record SetImportMarks(List<ImportMark> marks) implements PersistentCommand {
+        public SetImportMarks {
+            marks = List.copyOf(marks);
+        }
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            marks.forEach(
+                    mark -> editor.setImportMark(mark.item(), mark.fingerprint().isEmpty() ? null : mark));
+            return PersistentChange.ELSEWHERE;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.IMPORT_MARKS;
+        }
+    }
+
+    /** Removes all import marks. */
+    record ClearImportMarks() implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            editor.state().importMarks().keySet().forEach(item -> editor.setImportMark(item, null));
+            return PersistentChange.ELSEWHERE;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.IMPORT_MARKS;
+        }
+    }
 }

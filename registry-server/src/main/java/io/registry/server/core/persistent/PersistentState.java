@@ -14,6 +14,7 @@ import org.pcollections.TreePMap;
  * @param namespaces by id; {@code public} exists implicitly
  * @param switches only those that were set
  * @param drains by id; may include expired ones
+ * @param importMarks by item
  */
 public record PersistentState(
         TreePMap<ServiceKey, Service> services,
@@ -22,7 +23,8 @@ public record PersistentState(
         Accounts accounts,
         TreePMap<ConfigKey, ConfigEntry> configuration,
         TreePMap<String, Drain> drains,
-        ConfigHistory history) {
+        ConfigHistory history,
+        TreePMap<String, ImportMark> importMarks) {
 
     public static final PersistentState EMPTY = new PersistentState(
             TreePMap.empty(),
@@ -31,7 +33,8 @@ public record PersistentState(
             Accounts.NONE,
             TreePMap.empty(),
             TreePMap.empty(),
-            ConfigHistory.EMPTY);
+            ConfigHistory.EMPTY,
+            TreePMap.empty());
 
     /**
      * The persistent state of one service.
@@ -97,15 +100,18 @@ public record PersistentState(
     }
 
     PersistentState withServices(TreePMap<ServiceKey, Service> newServices) {
-        return new PersistentState(newServices, namespaces, switches, accounts, configuration, drains, history);
+        return new PersistentState(
+                newServices, namespaces, switches, accounts, configuration, drains, history, importMarks);
     }
 
     PersistentState withNamespaces(TreePMap<String, Namespace> newNamespaces) {
-        return new PersistentState(services, newNamespaces, switches, accounts, configuration, drains, history);
+        return new PersistentState(
+                services, newNamespaces, switches, accounts, configuration, drains, history, importMarks);
     }
 
     PersistentState withSwitches(TreePMap<String, String> newSwitches) {
-        return new PersistentState(services, namespaces, newSwitches, accounts, configuration, drains, history);
+        return new PersistentState(
+                services, namespaces, newSwitches, accounts, configuration, drains, history, importMarks);
     }
 
     /**
@@ -119,19 +125,27 @@ public record PersistentState(
     }
 
     PersistentState withAccounts(Accounts newAccounts) {
-        return new PersistentState(services, namespaces, switches, newAccounts, configuration, drains, history);
+        return new PersistentState(
+                services, namespaces, switches, newAccounts, configuration, drains, history, importMarks);
     }
 
     PersistentState withConfiguration(TreePMap<ConfigKey, ConfigEntry> newConfiguration) {
-        return new PersistentState(services, namespaces, switches, accounts, newConfiguration, drains, history);
+        return new PersistentState(
+                services, namespaces, switches, accounts, newConfiguration, drains, history, importMarks);
     }
 
     PersistentState withHistory(ConfigHistory newHistory) {
-        return new PersistentState(services, namespaces, switches, accounts, configuration, drains, newHistory);
+        return new PersistentState(
+                services, namespaces, switches, accounts, configuration, drains, newHistory, importMarks);
     }
 
     PersistentState withDrains(TreePMap<String, Drain> newDrains) {
-        return new PersistentState(services, namespaces, switches, accounts, configuration, newDrains, history);
+        return new PersistentState(
+                services, namespaces, switches, accounts, configuration, newDrains, history, importMarks);
+    }
+
+    PersistentState withImportMarks(TreePMap<String, ImportMark> newMarks) {
+        return new PersistentState(services, namespaces, switches, accounts, configuration, drains, history, newMarks);
     }
 
     /** Returns {@link Service#EMPTY} for an unknown service. */

@@ -30,7 +30,9 @@ public final class StateBytes {
         for (Drain drain : state.drains().values()) {
             bytes += drain(drain);
         }
-
+        for (ImportMark mark : state.importMarks().values()) {
+            bytes += importMark(mark);
+        }
         for (Map.Entry<ConfigKey, ConfigEntry> entry : state.configuration().entrySet()) {
             bytes += config(entry.getKey(), entry.getValue());
         }
@@ -129,6 +131,10 @@ public final class StateBytes {
             bytes += OBJECT + text(address.ip());
         }
         return bytes;
+    }
+
+    public static long importMark(ImportMark mark) {
+        return ENTRY + OBJECT + text(mark.item()) + text(mark.remote()) + text(mark.fingerprint());
     }
 
     public static long namespace(Namespace namespace) {

@@ -34,7 +34,7 @@ import org.pcollections.TreePSet;
 /**
  * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
  * checksum. There is one record per service, namespace, switch, user, permission, signing key, configuration entry,
- * drain and version. Records are sorted by key, so equal states have equal bytes in every process.
+ * drain, version and import mark. Records are sorted by key, so equal states have equal bytes in every process.
  *
  * <p><b>Threading</b>: thread-safe.
  */
@@ -95,6 +95,9 @@ public final class StateCodec {
         }
         if (!history.marks().equals(HistoryMarks.NONE)) {
             writeRecord(out, record().setHistory(toMessage(history.marks())));
+        }
+        for (ImportMark each : state.importMarks().values()) {
+            writeRecord(out, record().setImportMark(toMessage(each)));
         }
         writeRecord(out, record());
         out.writeLong(checked.getChecksum().getValue());
@@ -172,6 +175,8 @@ public final class StateCodec {
         void drain(Drain drain);
 
         void version(ConfigVersion version);
+
+        void importMark(ImportMark mark);
     }
 
     /**
@@ -261,9 +266,10 @@ public final class StateCodec {
             case DRAIN -> records.drain(fromMessage(record.getDrain()));
             case VERSION -> records.version(fromMessage(record.getVersion()));
             case HISTORY -> marks.accept(fromMessage(record.getHistory()));
+            case IMPORT_MARK -> records.importMark(fromMessage(record.getImportMark()));
             case CONTENT_NOT_SET ->
                 throw new DecodeException("kind of record: " + Messages.skippedField(record, bytes)
-                        + " (expected: 1..10; a newer server has written it)");
+                        + " (expected: 1..11; a newer server has written it)");
         }
     }
 
@@ -277,6 +283,7 @@ public final class StateCodec {
         private final TreeMap<String, SigningKey> keys = new TreeMap<>();
         private final TreeMap<ConfigKey, ConfigEntry> configuration = new TreeMap<>();
         private final TreeMap<String, Drain> drains = new TreeMap<>();
+        private final TreeMap<String, ImportMark> importMarks = new TreeMap<>();
         private ConfigHistory history = ConfigHistory.EMPTY;
 
         /** By MD5, the texts of the entry whose versions are being read. */
@@ -336,6 +343,11 @@ public final class StateCodec {
             history = history.plus(version.sharing(before == null ? version.key() : before.key(), same));
         }
 
+        @Override
+        public void importMark(ImportMark mark) {
+            importMarks.put(mark.item(), mark);
+        }
+
         private void marks(HistoryMarks marks) {
             history = history.with(marks);
         }
@@ -349,7 +361,8 @@ public final class StateCodec {
                     accounts,
                     TreePMap.from(configuration),
                     TreePMap.from(drains),
-                    history);
+                    history,
+                    TreePMap.from(importMarks));
         }
     }
 }

@@ -115,6 +115,13 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
+    void setImportMark(String item, @Nullable ImportMark mark) {
+        if (!Objects.equals(mark, state.importMarks().get(item))) {
+            state = state.withImportMarks(
+                    set(state.importMarks(), item, mark, (unused, value) -> StateBytes.importMark(value)));
+        }
+    }
+
     PersistentChange setSwitch(String entry, @Nullable String value) {
         state = state.withSwitches(set(state.switches(), entry, value, StateBytes::pair));
         return PersistentChange.ELSEWHERE;

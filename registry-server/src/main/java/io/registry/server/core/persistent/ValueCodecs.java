@@ -464,4 +464,16 @@ public final class ValueCodecs {
         pairs.forEach(pair -> map.put(pair.getKey(), pair.getValue()));
         return map;
     }
+
+    static PersistentProto.ImportMark toMessage(ImportMark mark) {
+        return PersistentProto.ImportMark.newBuilder()
+                .setItem(mark.item())
+                .setRemote(mark.remote())
+                .setFingerprint(mark.fingerprint())
+                .build();
+    }
+
+    static ImportMark fromMessage(PersistentProto.ImportMark mark) {
+        return new ImportMark(mark.getItem(), mark.getRemote(), mark.getFingerprint());
+    }
 }

@@ -34,6 +34,9 @@ class PersistentFormatTest {
             "md5",
             STAMP);
 
+    private static final PersistentCommand MARK =
+            new PersistentCommand.SetImportMarks(List.of(new ImportMark("user a", "b:1", "c")));
+
     /** These build the state of the pinned snapshot. */
     private static final List<PersistentCommand> WRITES = List.of(
             new PersistentCommand.PutInstance(
@@ -73,6 +76,8 @@ class PersistentFormatTest {
             new PersistentCommand.Revoke(PERMISSION),
             new PersistentCommand.RemoveConfig(CONFIG),
             PUBLISH,
+            MARK,
+            new PersistentCommand.ClearImportMarks(),
             new PersistentCommand.DeleteConfig(CONFIG, STAMP),
             new PersistentCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
             new PersistentCommand.RollBackConfig(CONFIG, 27, "", STAMP),
@@ -162,5 +167,20 @@ class PersistentFormatTest {
                         + Rewind.plan(store.state(), "dev", 41, 44, HistoryRules.LEVEL_3)
                                 .token())
                 .isEqualTo("986 b56048fb3dbb5acb4dfaea6e8657a321");
+    }
+
+    @Test
+    void importMarksKeepTheirBytesAndNeedTheirLevel() throws IOException {
+        PersistentStore store = new PersistentStore();
+        store.apply(MARK);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+
+        byte[] bytes = Golden.verified("snapshot.importMarks", out.toByteArray());
+
+        assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
+        assertThat(List.of(MARK, new PersistentCommand.ClearImportMarks()))
+                .extracting(PersistentCommand::featureLevel)
+                .containsOnly(6);
     }
 }

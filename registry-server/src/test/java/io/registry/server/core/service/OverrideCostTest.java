@@ -108,7 +108,8 @@ class OverrideCostTest {
                 empty.accounts(),
                 empty.configuration(),
                 empty.drains(),
-                empty.history());
+                empty.history(),
+                empty.importMarks());
         core.loop.post(() -> core.store.restore(state).forEach(core.services::changed));
         assertThat(core.shown(ORDERS)).hasSize(instanceCount);
     }
