@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What every file of the repository keeps to, where a program can see it. */
+/** Automated checks of every file in the repository. */
 class TidyTest {
 
     private static final Path ROOT = root();
@@ -30,7 +30,7 @@ class TidyTest {
             files(".java", ".md", ".xml", ".properties", ".jsonl", ".yml", ".yaml", ".sh", ".js", ".json", ".proto");
 
     @Test
-    void theFilesAreSeen() {
+    void scanCoversTheRepository() {
         assertThat(TEXTS.stream().map(TidyTest::shown))
                 .contains("README.md", "pom.xml", "docs/reference/settings.md")
                 .anyMatch(name -> name.startsWith("registry-api/src/main/java/"))

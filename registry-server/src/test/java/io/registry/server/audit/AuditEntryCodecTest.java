@@ -103,7 +103,7 @@ class AuditEntryCodecTest {
     }
 
     @Test
-    void whatClientsSayMakesNoFrameLongerThanABlock() {
+    void longTextsAreTruncatedToFitABlock() {
         String endless = "\u20ac".repeat(1_000_000);
         AuditEntry entry = new AuditEntry(
                 Long.MAX_VALUE,

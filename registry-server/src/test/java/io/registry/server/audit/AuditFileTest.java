@@ -25,7 +25,7 @@ class AuditFileTest {
     Path directory;
 
     @Test
-    void whereverTheLastEntryIsCutOffTheOthersStayAndWritingGoesOn() throws IOException {
+    void truncatedLastEntryIsDroppedAndAppendsContinue() throws IOException {
         append(entries("a", 3));
         Path segment = only();
         byte[] whole = Files.readAllBytes(segment);
@@ -56,7 +56,7 @@ class AuditFileTest {
     }
 
     @Test
-    void whatFollowsDamageInABlockIsPassedOverAndTheOtherBlocksAreThere() throws IOException {
+    void corruptionLosesOnlyTheRestOfItsBlock() throws IOException {
         append(entries("c", 6_000));
         int before = all().size();
         // Of this size, a segment has one block.
@@ -113,7 +113,7 @@ class AuditFileTest {
     }
 
     @Test
-    void whatAnEarlierWriteHasLeftBehindTheEndIsNotReadAgain() throws IOException {
+    void staleBytesAfterTheEndAreIgnored() throws IOException {
         append(entries("a", 2));
         Path segment = only();
         byte[] first = Files.readAllBytes(segment);
@@ -148,7 +148,7 @@ class AuditFileTest {
     }
 
     @Test
-    void aFileThatIsNoneOfOursStaysAsItIs() throws IOException {
+    void foreignFileIsLeftUntouched() throws IOException {
         Files.writeString(directory.resolve("notes.txt"), "mine");
         append(entries("e", 1));
 

@@ -87,7 +87,7 @@ class AuditLogTest {
     }
 
     @Test
-    void instancesAreRecordedWithWhoAndHowAndWhy() {
+    void instanceEntriesHaveCallerProtocolAndCause() {
         AuditLog recorder = started(1 << 20);
         Instance before = instance("10.0.0.1");
         Instance now = Instance.builder("10.0.0.1", 80)
@@ -120,7 +120,7 @@ class AuditLogTest {
     }
 
     @Test
-    void theStartAndTheStopSayWhichLifeItWas() {
+    void startsAndStopsAreRecorded() {
         started(1 << 20).close();
         AuditLog next = started(1 << 20);
 
@@ -157,7 +157,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whatDoesNotFitIntoTheQueueIsCountedAndReported() throws InterruptedException {
+    void queueOverflowIsCountedAndReported() throws InterruptedException {
         AuditLog recorder = started(16 << 20);
         CountDownLatch over = new CountDownLatch(1);
         var unused = thread.submit(() -> {
@@ -183,7 +183,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whatClientsSayTakesNoMoreThanSomeMemoryWhileTheDiskHangs() {
+    void queueMemoryIsBoundedWhileTheDiskHangs() {
         AuditLog recorder = started(16 << 20);
         CountDownLatch over = new CountDownLatch(1);
         var unused = thread.submit(() -> {
@@ -313,7 +313,7 @@ class AuditLogTest {
 
     @Test
     @SuppressWarnings("NullAway") // what cannot be, and then is
-    void whatCannotBePutInWordsIsCountedAndTheOthersAreThere() {
+    void unformattableEventIsCountedAndOthersAreRecorded() {
         AuditLog recorder = started(4 << 20);
         for (int round = 0; round < 2; round++) {
             recorder.accept(
@@ -363,7 +363,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whereTheDirectoryCannotBeMadeNothingIsRecordedAndNoCallerNotices() throws IOException {
+    void unusableDirectoryDropsEntriesWithoutFailingCallers() throws IOException {
         directory = Files.writeString(directory.resolve("file"), "in the way");
         AuditLog recorder = started(1 << 20);
         recorder.accept(came(ORDERS, instance("10.0.0.1"), "lost", OPS));

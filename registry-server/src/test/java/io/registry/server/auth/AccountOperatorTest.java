@@ -15,7 +15,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of changes that were asked for before another one was committed. */
+/** Concurrent changes of accounts. */
 class AccountOperatorTest {
 
     private final PersistentStore store = new PersistentStore();
@@ -29,7 +29,7 @@ class AccountOperatorTest {
     }
 
     @Test
-    void whoWasDeletedMeanwhileIsNotThereAgain() {
+    void passwordChangeDoesNotRecreateADeletedUser() {
         CompletionStage<Void> changed = accounts.changePassword("bob", "second");
         CompletionStage<Void> deleted = accounts.delete("bob");
 
@@ -42,7 +42,7 @@ class AccountOperatorTest {
     }
 
     @Test
-    void aResetIsNotUndoneByWhoChangesThePasswordThatIsReset() {
+    void concurrentPasswordChangeDoesNotUndoAReset() {
         CompletionStage<Void> changed = accounts.changePassword("bob", "of a thief");
         CompletionStage<Void> reset = accounts.resetPassword("bob", "second");
 
@@ -73,7 +73,7 @@ class AccountOperatorTest {
     }
 
     @Test
-    void ofTwoCallersCreatingOneUserOneLearnsThatItExists() {
+    void secondConcurrentCreationOfAUserFails() {
         CompletionStage<Void> first = accounts.create("alice", "of the first");
         CompletionStage<Void> second = accounts.create("alice", "of the second");
 

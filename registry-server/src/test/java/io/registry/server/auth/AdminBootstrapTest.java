@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is shown the administrator's password, on a log that commits what it has refused. */
+/** Which member prints the administrator's password when a proposal that failed may still commit. */
 class AdminBootstrapTest {
 
     @TempDir
@@ -56,7 +56,7 @@ class AdminBootstrapTest {
     }
 
     @Test
-    void ofTwoMembersTheOneWhoseChangeCameFirstShowsIt() {
+    void onlyTheMemberThatCommitsFirstPrintsThePassword() {
         AdminBootstrap refused = member("", false);
         AdminBootstrap other = member("", false);
         log.become(LateLog.Manner.REFUSED);
@@ -85,7 +85,7 @@ class AdminBootstrapTest {
     }
 
     @Test
-    void whatIsThereIsLeftAsItIs() {
+    void existingAdministratorIsUnchanged() {
         assertThat(member("a given one", false).complete()).isTrue();
         String hash = administrator().passwordHash();
         store.apply(new PersistentCommand.BindRole("r", Account.ADMINISTRATOR));
@@ -99,7 +99,7 @@ class AdminBootstrapTest {
 
     /** An output that is kept is no place for a password. */
     @Test
-    void whereTheOutputIsALogItOnlyNamesThePasswordFile() throws IOException {
+    void loggedOutputNamesOnlyThePasswordFile() throws IOException {
         Path file = directory.resolve("admin-password");
 
         assertThat(new AdminBootstrap(store, log, passwords, new Secrets(), "", false, () -> 1_000, shown::add, file)

@@ -28,7 +28,7 @@ class BcryptPasswordsTest {
     /** The encoder gives its answer at once where there is nothing to hash. */
     @ParameterizedTest
     @ValueSource(ints = {0, Passwords.BYTES_MAX + 1, 10_000})
-    void whatNoPasswordCanBeIsWrongAndIsHashedAllTheSame(int length) {
+    void passwordOfInvalidLengthFailsButIsStillHashed(int length) {
         String hash = passwords.hash("p".repeat(Passwords.BYTES_MAX));
 
         assertThat(passwords.matches("p".repeat(length), hash)).isFalse();
@@ -37,7 +37,7 @@ class BcryptPasswordsTest {
     }
 
     @Test
-    void whatAWrongOneIsComparedAsIsNotRightForWhoHasItAsTheirPassword() {
+    void emptyPasswordDoesNotMatchTheHashOfItsPlaceholder() {
         assertThat(passwords.matches("", passwords.hash("something"))).isFalse();
     }
 

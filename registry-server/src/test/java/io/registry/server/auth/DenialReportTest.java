@@ -11,7 +11,7 @@ class DenialReportTest {
     private final DenialReport report = new DenialReport(millis::get);
 
     @Test
-    void theSameIsOneLineAndTheMostFrequentIsFirst() {
+    void equalDenialsAreMergedAndSortedByCount() {
         Resource orders = new Resource("public", "g", "orders");
         Resource carts = new Resource("public", "g", "carts");
         report.add(Principal.ANONYMOUS, "10.0.0.1", Rule.REGISTER, orders, "no");
@@ -26,7 +26,7 @@ class DenialReportTest {
     }
 
     @Test
-    void whatComesWhenItIsFullIsCountedOnly() {
+    void fullReportOnlyCountsFurtherDenials() {
         for (int i = 0; i < 1_100; i++) {
             report.add(Principal.ANONYMOUS, "10.0.0.1", Rule.REGISTER, new Resource("public", "g", "s" + i), "no");
         }

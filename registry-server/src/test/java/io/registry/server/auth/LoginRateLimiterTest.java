@@ -15,7 +15,7 @@ class LoginRateLimiterTest {
     private final LoginRateLimiter attempts = new LoginRateLimiter(2, 3, Duration.ofSeconds(6), nanos::get);
 
     @Test
-    void someAreFreeAndThenOneComesBackAfterEachPause() {
+    void burstIsAllowedThenOneAttemptPerInterval() {
         for (int i = 0; i < 3; i++) {
             assertThat(attempts.take("a")).isZero();
         }
@@ -36,7 +36,7 @@ class LoginRateLimiterTest {
     }
 
     @Test
-    void oneDoesNotCountForAnother() {
+    void keysAreLimitedIndependently() {
         for (int i = 0; i < 4; i++) {
             attempts.take("a");
         }
@@ -45,7 +45,7 @@ class LoginRateLimiterTest {
     }
 
     @Test
-    void whoWasNotSeenForLongestIsForgottenFirst() {
+    void leastRecentlyUsedKeyIsEvictedFirst() {
         for (int i = 0; i < 3; i++) {
             attempts.take("a");
         }

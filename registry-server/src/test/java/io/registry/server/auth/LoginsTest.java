@@ -84,7 +84,7 @@ class LoginsTest {
     }
 
     @Test
-    void manyWhoSayTheSameAtOnceAreComparedOnceAndAllLetIn() {
+    void concurrentEqualLoginsShareOneComparison() {
         passwords.gate = new CountDownLatch(1);
         AtomicInteger begun = new AtomicInteger();
         List<CompletableFuture<Account>> all = new ArrayList<>();
@@ -123,7 +123,7 @@ class LoginsTest {
 
     /** As on a starting node, which loads its users meanwhile. */
     @Test
-    void aUserWhoAppearsDuringTheComparisonIsLetInAndSoIsACallerWhoSharesIt() {
+    void userCreatedDuringASharedComparisonLogsIn() {
         passwords.gate = new CountDownLatch(1);
         CompletableFuture<Account> early =
                 CompletableFuture.supplyAsync(() -> logins.account("late", RIGHT, "10.0.0.1"), threads);
@@ -163,7 +163,7 @@ class LoginsTest {
     }
 
     @Test
-    void wrongOnesHaveToWaitAfterTenAndRightOnesThatWereProvedDoNot() {
+    void tenFailuresRateLimitAllButVerifiedPasswords() {
         assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
         for (int i = 0; i < 10; i++) {
             assertThat(logins.account("nacos", "wrong" + i, "10.0.0.1")).isNull();
@@ -239,7 +239,7 @@ class LoginsTest {
     }
 
     @Test
-    void whoHasLoggedInFromAPlaceIsLetInThereWhateverOthersGuess() {
+    void loginFromAKnownAddressSucceedsDespiteGuessesElsewhere() {
         assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
         for (int i = 0; i < 50; i++) {
             assertThat(logins.account("nobody" + i, "guess", "10.0.0.1")).isNull();

@@ -32,7 +32,7 @@ class PermissionPatternTest {
             dev:*:config/*     | dev    | G   | svc          | false
             dev:*:*/*          | dev    | G   | svc          | true
             """)
-    void aResourceMeansWhatItsPartsMean(
+    void patternMatchesByNamespaceGroupAndService(
             String pattern, String namespace, String group, String service, boolean allowed) {
         PermissionPattern permission = PermissionPattern.of(pattern, "r");
 
@@ -70,7 +70,7 @@ class PermissionPatternTest {
             operate,r                  | discover,operate
             operate,register,discover  | rw
             """)
-    void ofTheFormsOfAnActionThereIsAPlainOne(String action, String plain) {
+    void actionsAreCanonicalized(String action, String plain) {
         assertThat(PermissionPattern.canonicalAction(action)).isEqualTo(plain);
     }
 

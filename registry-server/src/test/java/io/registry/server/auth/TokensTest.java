@@ -34,7 +34,7 @@ class TokensTest {
     }
 
     @Test
-    void aTokenIsTakenForItsLifeAndSomewhatLonger() {
+    void tokenIsValidForItsLifetimePlusAGracePeriod() {
         Tokens tokens = tokens(List.of());
         String token = tokens.issue(nacos);
 
@@ -45,7 +45,7 @@ class TokensTest {
     }
 
     @Test
-    void aTokenOfTheKeptKeyIsTakenBesideGivenOnesUntilItEnds() {
+    void tokenOfTheGeneratedKeyStaysValidBesideConfiguredKeys() {
         String before = tokens(List.of()).issue(nacos);
         pass(Duration.ofMinutes(30));
         Tokens given = tokens(List.of(secrets.signingKey(1)));

@@ -111,7 +111,7 @@ class MonitoringFilesTest {
             sum by (peer) (registry_ready); ''; label peer of sum by (peer) (registry_ready)
             registry_ready; {{ $labels.kind }}; label kind of registry_ready
             """)
-    void aWrongNameIsFound(String expression, String text, String found) {
+    void checkDetectsAnUnknownName(String expression, String text, String found) {
         assertThat(missing(expression, text)).containsExactly(found);
     }
 

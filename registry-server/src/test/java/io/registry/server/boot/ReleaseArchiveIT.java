@@ -38,7 +38,7 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void itMatchesItsChecksum() throws Exception {
+    void archiveMatchesItsChecksum() throws Exception {
         byte[] sum = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(ARCHIVE));
 
         assertThat(Files.readString(Path.of(ARCHIVE + ".sha256")))
@@ -46,7 +46,7 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void itHoldsOneDirectoryWithAllParts() throws Exception {
+    void archiveHasOneDirectoryWithAllParts() throws Exception {
         assertThat(run("tar", "-tzf", ARCHIVE.toString()).lines())
                 .filteredOn(entry -> !entry.endsWith("/") && !entry.startsWith(NAME + "/docs/"))
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
@@ -65,7 +65,7 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void itHoldsTheWholeManual() throws IOException {
+    void archiveHasTheWholeManual() throws IOException {
         Path docs = Path.of("..", "docs");
         try (Stream<Path> files = Files.walk(docs)) {
             assertThat(files.filter(Files::isRegularFile))
@@ -110,13 +110,13 @@ class ReleaseArchiveIT {
     }
 
     @Test
-    void itPrintsTheVersionOfThePom() throws Exception {
+    void versionOptionPrintsThePomVersion() throws Exception {
         assertThat(run(unpacked("bin/registry").toString(), "--version").lines())
                 .contains("registry-server " + VersionTest.VERSION);
     }
 
     @Test
-    void itServesWithItsSettingsFromAnyDirectoryAndAlsoWithABrokenClassArchive() throws Exception {
+    void serverStartsFromAnyDirectoryEvenWithABrokenClassArchive() throws Exception {
         Files.writeString(
                 unpacked("config/application.properties"), "logging.file.name=home.log\n", StandardOpenOption.APPEND);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StartLinesTest {
 
     @Test
-    void theyNameTheVersionTheConsoleAndTheAccessMode(TestServer server) {
+    void startLogNamesVersionConsoleAndAccessMode(TestServer server) {
         assertThat(server.log())
                 .contains("starting: registry-server " + AboutCommand.version())
                 .contains("console: " + server.url("/"))
@@ -25,7 +25,7 @@ class StartLinesTest {
     }
 
     @Test
-    void theyAdviseNothingThatIsAlreadyChosen() {
+    void startLogOmitsAdviceOnSettingsAlreadyMade() {
         try (TestServer server =
                 TestServer.start("--registry.access.mode=required", "--server.servlet.context-path=/nacos/ ")) {
             assertThat(server.log())

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which certificates and keys are taken, before any port has to find out. */
+/** Validation of certificates and keys before a port uses them. */
 class TlsFilesTest {
 
     @TempDir
@@ -45,7 +45,7 @@ class TlsFilesTest {
 
     @ParameterizedTest
     @CsvSource({"EC, -groupname, secp256r1", "RSA, -keysize, 2048"})
-    void keysThatEveryPortCanUseAreTaken(String algorithm, String option, String size) throws IOException {
+    void supportedKeysAreAccepted(String algorithm, String option, String size) throws IOException {
         TlsFiles files = files(TestCertificates.in(directory).issue("own", algorithm, option, size));
 
         assertThat(files.readChanged()).isNotNull();
@@ -112,7 +112,7 @@ class TlsFilesTest {
         "EdDSA, -groupname, Ed25519, EdDSA",
         "RSA, -keysize, 1024, RSA of 1024 bits",
     })
-    void othersAreRefusedByName(String algorithm, String option, String size, String named) {
+    void unsupportedKeysAreRejectedByName(String algorithm, String option, String size, String named) {
         TlsFiles files = files(TestCertificates.in(directory).issue("own", algorithm, option, size));
 
         assertThatThrownBy(files::readChanged)
@@ -123,7 +123,7 @@ class TlsFilesTest {
 
     /** What was read and could not be used is retried, and is not reported as usable meanwhile. */
     @Test
-    void whatIsForgottenIsReadAgain() throws IOException {
+    void filesAreReloadedAfterForget() throws IOException {
         TlsFiles files = files(TestCertificates.in(directory).issue("own"));
         files.readChanged();
 

@@ -32,12 +32,12 @@ class VersionTest {
             + ")(\\d+\\.\\d+\\.\\d+(?:-[A-Z]+\\d*)?)");
 
     @Test
-    void theClientSendsIt() {
+    void clientSendsThePomVersion() {
         assertThat(ClientVersion.TEXT).isEqualTo("Registry-Java-Client:v" + VERSION);
     }
 
     @Test
-    void theManualSpellsNoOther() throws IOException {
+    void manualNamesOnlyThePomVersion() throws IOException {
         List<String> spelled = new ArrayList<>();
         for (String directory : List.of(".", "docs", "docs/reference", "docs/internals")) {
             try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
@@ -52,7 +52,7 @@ class VersionTest {
     }
 
     @Test
-    void theChartHasIt() {
+    void chartHasThePomVersion() {
         assertThat(read(ROOT.resolve("docker/chart/Chart.yaml")).lines())
                 .contains("version: " + VERSION, "appVersion: " + VERSION);
     }

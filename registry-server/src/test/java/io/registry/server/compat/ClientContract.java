@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What every client, of whatever version, is promised about naming (E01, CLI-03). */
+/** Naming guarantees for every client version. */
 abstract class ClientContract extends EndingContract {
 
     ClientContract(ClientVersion version) {

@@ -62,7 +62,7 @@ class ConfigClientsIT {
 
     @Test
     @DisplayName("CR-24 a 2.x client that names the default namespace")
-    void namespacePublic() {
+    void javaClientWorksInNamespacePublic() {
         readWriteAndListen(ClientVersion.V2_5, "public");
     }
 

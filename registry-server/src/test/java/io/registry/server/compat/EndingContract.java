@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What every client, of whatever version, is promised when connections break, and clients end (E01). */
+/** Guarantees for every client version when connections break or clients exit. */
 abstract class EndingContract extends VersionedClients {
 
     /**

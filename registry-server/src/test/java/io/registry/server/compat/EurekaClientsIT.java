@@ -53,7 +53,7 @@ class EurekaClientsIT {
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"2.7.18, 2021.0.9, 2021.0.6.2", "3.5.0, 2025.0.0, 2025.0.0.0"})
-    void soDoOlderReleases(String boot, String cloud, String alibaba) {
+    void olderSpringCloudReleasesCallEachOther(String boot, String cloud, String alibaba) {
         callEachOther(new SpringRelease(boot, cloud, alibaba));
     }
 

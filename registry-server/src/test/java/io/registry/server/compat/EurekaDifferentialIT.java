@@ -150,7 +150,7 @@ class EurekaDifferentialIT {
     @Tag("long")
     @ParameterizedTest
     @MethodSource("seeds")
-    void soDoThoseOfMoreSeeds(long seed) {
+    void randomCallsGiveTheSameAnswersForMoreSeeds(long seed) {
         play(seed);
     }
 

@@ -50,7 +50,7 @@ class SecuredClientsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"V1_4", "V2_5", "V3_2", "SDK"})
-    void whoLogsInDoesWhatTheirRolesAllowAndNothingElse(ClientVersion version) {
+    void loggedInClientIsLimitedToItsRoles(ClientVersion version) {
         String service = version + "-orders";
         Host host = Host.of("10.1.1.1", 8080);
         try (NacosClient client = NacosClient.start(version, server.address(), LOGIN)) {
@@ -67,7 +67,7 @@ class SecuredClientsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"V1_4", "V2_5", "SDK"})
-    void whoDoesNotIsRefused(ClientVersion version) {
+    void clientWithoutLoginIsRejected(ClientVersion version) {
         try (NacosClient client = NacosClient.start(version, server.address())) {
             assertThatThrownBy(() -> client.register(GROUP, version + "-none", Host.of("10.1.1.1", 8080)))
                     .hasMessageContaining("user not found!");
@@ -77,7 +77,7 @@ class SecuredClientsIT {
     /** What was let in over a connection ends with the right to it, and not with the connection only. */
     @ParameterizedTest
     @EnumSource(names = {"V2_5", "SDK"})
-    void whoseRightIsTakenAwayIsShownNoLonger(ClientVersion version) {
+    void revokingAPermissionRemovesTheClientsInstances(ClientVersion version) {
         String user = "leaver-" + version;
         String permission = "/v3/auth/permission?role=" + user + "&action=rw&resource=public:" + GROUP + ":*";
         administer("/v3/auth/user?username=" + user + "&password=shop-pass-1");

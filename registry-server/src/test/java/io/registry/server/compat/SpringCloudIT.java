@@ -34,7 +34,7 @@ class SpringCloudIT {
     }
 
     @Test
-    void consumerCallsItsProviderByNameAndFollowsWhoComesAndGoes() {
+    void consumerCallsProvidersByNameAndFollowsChanges() {
         try (TestServer server = TestServer.start();
                 DrivenProcess first = startProvider(server);
                 DrivenProcess consumer = startConsumer(server)) {

@@ -214,7 +214,7 @@ class ConsoleIT extends BrowserSuite {
     }
 
     @Test
-    void twoClicksShowWhoStillHasAnAddressAndWhoTookItAway() throws IOException {
+    void twoClicksShowStaleConsumersAndTheDeregisteringUser() throws IOException {
         api.register("stock", "127.0.0.7", "");
         api.register("stock", "127.0.0.8", "");
         application("quick-app", "127.0.0.1").subscribe("stock", "");

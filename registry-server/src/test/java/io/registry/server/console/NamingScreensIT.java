@@ -188,7 +188,7 @@ class NamingScreensIT extends BrowserSuite {
     }
 
     @Test
-    void thePictureLeadsFromServiceToService() throws IOException {
+    void callGraphLinksServices() throws IOException {
         try (Application shop = Application.connect(api, "unknown", "127.0.0.1");
                 Application orders = Application.connect(api, "unknown", "127.0.0.1");
                 Application job = Application.connect(api, "<b>job</b>", "127.0.0.1", "<b>pod-7</b>")) {

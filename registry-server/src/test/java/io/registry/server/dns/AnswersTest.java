@@ -172,7 +172,7 @@ class AnswersTest {
     }
 
     @Test
-    void eurekasAddressIsIgnoredIfItIsNoneOrTheInstanceHasItsOwn() {
+    void eurekasAddressIsIgnoredIfInvalidOrTheInstanceHasAnIp() {
         for (String useless : List.of("", "other.example", "10.0.0.256", "0.0.0.0", "::", "fe80::1%eth0")) {
             dns.publish(ORDERS, named("web.example", useless));
             assertThat(dns.addresses("orders")).as(useless).containsExactly("web.example.");

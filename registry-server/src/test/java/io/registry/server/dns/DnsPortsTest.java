@@ -196,7 +196,7 @@ class DnsPortsTest {
     }
 
     @Test
-    void aConnectionIsNotReadWhileItsAnswersAreNotTaken() throws IOException {
+    void unreadAnswersApplyBackpressure() throws IOException {
         dns.publish("hosts", 500, DnsFixture::longHost);
         open(TcpPort.Limits.DEFAULTS);
         Socket slow = connect();

@@ -21,7 +21,7 @@ class LabelsTest {
         "\u212aelvin\u0130, elvin",
         "___, x-bda25155"
     })
-    void folds(String name, String label) {
+    void namesFoldToDnsLabels(String name, String label) {
         assertThat(Labels.fold(name)).isEqualTo(label);
     }
 

@@ -82,7 +82,7 @@ class MappingTest {
     }
 
     @Test
-    void whateverNacosClientsWriteEveryFieldKeepsItsForm() {
+    void arbitraryNacosMetadataKeepsEurekaFieldsWellFormed() {
         Xml xml = new Xml();
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);

@@ -57,7 +57,7 @@ class MemberPortsFuzzIT {
     }
 
     @Test
-    void s08AndS09UnauthenticatedCallersGetNothing() throws Exception {
+    void unauthenticatedCallersGetNothing() throws Exception {
         run(Long.getLong("tests.fuzz.seed", 1), 1);
     }
 

@@ -71,7 +71,7 @@ class IdleWatchTest {
     }
 
     @Test
-    void clientWhoseStreamStaysUnreadIsEndedAlthoughItSpeaks() {
+    void clientThatSendsButNeverReadsIsClosed() {
         GrpcFixture.Client client = node.connect();
         client.stream().call().ready = false;
 

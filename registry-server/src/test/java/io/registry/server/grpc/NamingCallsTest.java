@@ -29,7 +29,7 @@ class NamingCallsTest {
     private final Caller caller = new Caller(connection, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test");
 
     @Test
-    void whatAClientHasPublishedGoesThoughThePersistentKindHidesIt() {
+    void hiddenEphemeralInstanceCanBeDeregistered() {
         core.operators
                 .connections()
                 .register(CALLER, connection.client(), orders, instance("10.0.0.1", 80))
@@ -48,7 +48,7 @@ class NamingCallsTest {
     }
 
     @Test
-    void whatIsNoAddressComesNotIntoTheLog() {
+    void invalidAddressIsRejectedBeforeTheRaftLog() {
         Instance there = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
         core.services.changed(core.store
                 .apply(new PersistentCommand.PutInstance(orders, there))

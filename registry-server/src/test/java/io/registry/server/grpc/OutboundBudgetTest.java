@@ -63,7 +63,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void whoTakesNothingMakesRoomForOthersAfterAWhile() {
+    void stalledReaderIsClosedToFreeTheBudget() {
         GrpcFixture.Client deaf = subscriber(true);
         GrpcFixture.Client other = subscriber(false);
         advance(5);
@@ -83,7 +83,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void whoTakesWhatItIsSentIsFollowedByTheNext() {
+    void drainedStreamFreesTheBudgetForTheNextClient() {
         GrpcFixture.Client slow = subscriber(true);
         GrpcFixture.Client next = subscriber(false);
         advance(5);
@@ -98,7 +98,7 @@ class OutboundBudgetTest {
     }
 
     @Test
-    void whoHasJustAskedForMuchHasNotKeptAnybodyWaiting() {
+    void unreadTimeStartsAtTheFirstCheck() {
         OutboundResponses answers = new OutboundResponses(new OutboundBudget(1), Runnable::run);
         answers.begin().send(megabyte(), () -> {});
 

@@ -38,7 +38,7 @@ class RightsWatchTest {
 
     /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */
     @Test
-    void allConnectionsOfAUserWhoIsGoneEndAlsoWhereTheLoopIsFull() {
+    void connectionsOfADeletedUserCloseEvenWhenTheLoopIsFull() {
         AccessPolicy policy = new AccessPolicy(
                 node.core.store,
                 credentials -> Authenticator.Identity.unknown("not asked here"),

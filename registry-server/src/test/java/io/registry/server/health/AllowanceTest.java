@@ -41,13 +41,13 @@ class AllowanceTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"169.254.169.254", "fe80::1", "224.0.0.1", "0.0.0.0", "::", "100.100.100.200", "fd00:ec2::254"})
-    void someAddressesAreNeverAsked(String address) throws Exception {
+    void reservedAddressesAreNeverProbed(String address) throws Exception {
         assertThat(AllowedNetworks.of(List.of()).allows(address(address))).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/x", "example.org/8", "", "/8", "fd00::/129"})
-    void whatIsNoNetworkIsRefused(String text) {
+    void malformedNetworkIsRejected(String text) {
         assertThatThrownBy(() -> AllowedNetworks.of(List.of(text)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(text)
@@ -70,7 +70,7 @@ class AllowanceTest {
         "host, false",
         "'', false",
     })
-    void anAddressIsWhatCanBeReadAsOne(String host, boolean literal) {
+    void ipLiteralsAreRecognized(String host, boolean literal) {
         assertThat(IpAddresses.literal(host) != null).isEqualTo(literal);
     }
 

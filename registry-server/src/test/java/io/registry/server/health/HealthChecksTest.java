@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** When is asked, and what follows, on manual time; what is asked is answered by the test. */
+/** Scheduling and results of health checks, with virtual time and a fake probe. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class HealthChecksTest {
 
@@ -174,7 +174,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void aServiceThatCannotBeLookedAtCostsNoOtherItsChecks() {
+    void failureInOneServiceDoesNotStopOtherChecks() {
         pass(1);
         put(orders, "10.0.0.1", false);
         put(stock, "10.0.0.2", false);
@@ -215,7 +215,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void whatAnswersIsAskedEverySecondAndWhatDoesNotEveryFive() {
+    void healthyTargetIsProbedEverySecondAndAFailingOneEveryFive() {
         put(orders, "10.0.0.1", true);
         pass(30);
         asked.clear();
@@ -248,7 +248,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void aClusterWithoutACheckIsNotAskedAndOneWithAnotherIsAskedThat() {
+    void probesFollowTheClustersCheckSettings() {
         put(orders, "10.0.0.1", true);
         pass(1);
         kept.propose(new PersistentCommand.PutCluster(
@@ -300,7 +300,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void whatAnotherNodeIsResponsibleForIsNotAskedUntilThatMoves() {
+    void onlyTheResponsibleMemberProbes() {
         mine = false;
         put(orders, "10.0.0.1", true);
         pass(20);
@@ -317,7 +317,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void ephemeralInstancesAreNotAsked() {
+    void ephemeralInstancesAreNotProbed() {
         CoreFixture.Receiver client = core.connect("c");
         core.operators.connections().register(CoreFixture.CALLER, client.client, orders, instance("10.0.0.1", 80));
         pass(20);

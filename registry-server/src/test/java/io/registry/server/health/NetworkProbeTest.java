@@ -52,7 +52,7 @@ class NetworkProbeTest {
     }
 
     @Test
-    void namesThatAreNotFoundOutHoldUpNoCheckOfAnAddress() throws IOException {
+    void slowDnsLookupsDoNotBlockChecksOfIpAddresses() throws IOException {
         try (ServerSocket there = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CompletableFuture<HealthProbe.Result> result = new CompletableFuture<>();
             probe.after(Duration.ZERO, () -> {

@@ -27,7 +27,7 @@ class FormatCheckTest {
     }
 
     @Test
-    void eachParameterIsRefusedInItsWords() {
+    void eachInvalidParameterHasItsOwnMessage() {
         String illegal = "illegal characters should not appear in the param.";
         refused("namespaceId=bad%21ns", "Param 'namespaceId/tenant' is illegal, " + illegal);
         refused("serviceName=a%20b", "Param 'serviceName' is illegal, " + illegal);
@@ -82,7 +82,7 @@ class FormatCheckTest {
     }
 
     @Test
-    void namesOfNamespacesAreLookedAtWhereTheyMeanSomething() {
+    void namespaceNamesAreValidatedOnlyOnRoutesThatUseThem() {
         assertThatCode(() -> check("/v1/ns/instance", "namespaceName=a@b", NacosDialect.NAMING_V1))
                 .doesNotThrowAnyException();
         assertThatThrownBy(() -> check("/v1/console/namespaces", "namespaceName=a@b", NacosDialect.V1))

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class MetadataTextTest {
 
     @Test
-    void nothingIsEmptyInAllItsForms() {
+    void nullBlankAndEmptyObjectParseAsEmpty() {
         for (String text : new String[] {null, "", "  ", "null", "{}"}) {
             assertThat(MetadataText.parse(text)).as("%s", text).isEmpty();
         }
@@ -29,7 +29,7 @@ class MetadataTextTest {
     }
 
     @Test
-    void whateverHasNeitherFormIsRefusedWithItsText() {
+    void malformedMetadataIsRejectedWithItsText() {
         for (String text : new String[] {
             "novalue",
             "{\"o\":{\"x\":1}}",

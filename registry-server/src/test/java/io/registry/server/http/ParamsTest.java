@@ -52,7 +52,7 @@ class ParamsTest {
     }
 
     @Test
-    void whatIsNoTextIsNamedWithItsOffset() {
+    void undecodableParameterIsReportedWithItsOffset() {
         assertThatThrownBy(() -> parse("a=1&ip=x%ED%A0%BD", ""))
                 .hasMessage("Parameter 'ip': unreadable at byte 1 (expected: text in UTF-8)");
         assertThatThrownBy(() -> parse("", "weight=100%"))
@@ -85,7 +85,7 @@ class ParamsTest {
     }
 
     @Test
-    void thereAreNoParametersInNothing() {
+    void emptyRequestHasNoParameters() {
         assertThat(Params.parse(null, new byte[0]).raw("")).isNull();
     }
 }

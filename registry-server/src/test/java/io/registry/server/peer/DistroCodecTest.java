@@ -68,7 +68,7 @@ class DistroCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void whatANewerServerAddsIsPassedOver(int kind) throws Exception {
+    void unknownFieldsAreSkipped(int kind) throws Exception {
         RandomMessages messages = new RandomMessages(3, SENDER, INCARNATION);
         for (int i = 0; i < 50; i++) {
             DistroMessage<ServiceKey, ClientData> message = messages.next(kind);
@@ -81,7 +81,7 @@ class DistroCodecTest {
 
     /** An owner of another version may show more of an instance: what it shows is kept, and so is its sum. */
     @Test
-    void whatAnInstanceIsShownWithIsKeptAsItsOwnerEncodedIt() throws MalformedMessageException {
+    void instanceJsonKeepsItsOwnersBytes() throws MalformedMessageException {
         Instance instance =
                 Instance.builder("10.0.0.1", 80).metadata("zone", "a").build();
         String text = new String(InstanceBytes.of(instance, ORDERS).json(), StandardCharsets.UTF_8);
@@ -129,7 +129,7 @@ class DistroCodecTest {
     }
 
     @Test
-    void aCauseOfANewerServerIsReadAsOneOfLifeOrDeath() throws Exception {
+    void unknownCauseDecodesAsALiveRecordOrATombstone() throws Exception {
         ClientData orders = ClientData.EMPTY.with(ORDERS, InstanceBytes.of(Instance.of("10.0.0.1", 80), ORDERS));
 
         DistroRecord<ClientData> living = record(decode(withCause(99, encode(sync(orders)))));
@@ -192,7 +192,7 @@ class DistroCodecTest {
 
     /** A length of two gigabytes is refused before anything is set aside for it. */
     @Test
-    void aLengthThatIsNotThereIsRefused() {
+    void lengthBeyondTheMessageIsRejected() {
         byte[] claim = {4 << 3 | 2, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 7};
 
         assertThatThrownBy(() -> decode(claim))

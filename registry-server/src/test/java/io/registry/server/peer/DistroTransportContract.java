@@ -97,7 +97,7 @@ abstract class DistroTransportContract {
     }
 
     @Test
-    void bothWaysAreThereAtTheSameTime() {
+    void allMembersSendInBothDirections() {
         Node one = start("one", 1);
         Node two = start("two", 1);
         Node three = start("three", 1);

@@ -128,7 +128,7 @@ class GrpcChannelTest extends PeerChannelContract {
 
     /** Nonsense of any kind ends its own connection and nothing else. */
     @Test
-    void nonsenseDoesNoHarm() throws IOException {
+    void portSurvivesRandomBytes() throws IOException {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(two, one);

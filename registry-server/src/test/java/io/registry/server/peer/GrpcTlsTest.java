@@ -79,7 +79,7 @@ class GrpcTlsTest {
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityIsNotTakenInEitherDirection() throws IOException {
+    void untrustedCertificateIsRejectedInBothDirections() throws IOException {
         MemberTls required = tls(Step.REQUIRED, own);
         MemberTls other = tls(Step.REQUIRED, foreign);
         TestNode one = fixture.start(fixture.config("one", 1), required);

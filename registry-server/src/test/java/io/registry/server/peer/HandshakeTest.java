@@ -51,7 +51,7 @@ class HandshakeTest {
     }
 
     @Test
-    void bothLearnWhoTheOtherIs() throws RefusedException {
+    void bothSidesLearnThePeersIdentity() throws RefusedException {
         Session[] sessions = shake(caller, called);
 
         assertThat(sessions[0].peer()).isEqualTo(TWO);
@@ -82,7 +82,7 @@ class HandshakeTest {
     }
 
     @Test
-    void theNewestVersionThatBothKnowIsSpoken() throws RefusedException {
+    void highestCommonVersionIsNegotiated() throws RefusedException {
         Session[] sessions = shake(
                 new Handshake(config("one", 1, SECRET, new Versions(2, 4)), ""),
                 new Handshake(config("two", 1, SECRET, new Versions(1, 3)), ""));
@@ -92,7 +92,7 @@ class HandshakeTest {
     }
 
     @Test
-    void withoutAVersionThatBothKnowNothingIsSpoken() {
+    void handshakeFailsWithoutACommonVersion() {
         Handshake newer = new Handshake(config("one", 1, SECRET, new Versions(2, 3)), "");
 
         assertThatThrownBy(() -> called.challenge(newer.hello()))
@@ -111,7 +111,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aNodeDoesNotSpeakWithItself() {
+    void connectionToSelfIsRejected() {
         Handshake self = new Handshake(config("two", 1, SECRET, Versions.CURRENT), "");
 
         assertThatThrownBy(() -> called.challenge(self.hello()))
@@ -168,7 +168,7 @@ class HandshakeTest {
     }
 
     @Test
-    void whatWasChangedBetweenThemIsNoticed() throws RefusedException {
+    void tamperedHelloIsDetected() throws RefusedException {
         byte[] hello = StreamCodecs.encode(new StreamCodecs.Hello(1, 1, "registry", "one", 99, new byte[16], ""));
         Handshake honest = new Handshake(config("one", 3, SECRET, Versions.CURRENT), "");
         honest.hello();
@@ -180,7 +180,7 @@ class HandshakeTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void randomBytesAreRejected() {
         Random random = new Random(1);
         for (int i = 0; i < 1_000; i++) {
             byte[] nonsense = new byte[random.nextInt(100)];
@@ -239,7 +239,7 @@ class HandshakeTest {
 
     /** A frame that goes out does not count as one that has come in. */
     @Test
-    void aFrameDoesNotGoBack() throws RefusedException {
+    void reflectedFrameIsRejected() throws RefusedException {
         Session[] sessions = shake(caller, called);
         byte[] frame = frame(sessions[0], "text");
 

@@ -71,7 +71,7 @@ class HttpStrangersTest {
                 "PUT  | Stream: x, Say: 1      | 400 Registry-Stream: malformed (expected: 32 hexadecimal digits)",
                 "PUT  | Stream: any, Say: 1    | 404 Registry-Stream: unknown (expected: one that was opened and has not ended)",
             })
-    void whatMakesNoSenseIsAnswered(String method, String headers, String expected) throws Exception {
+    void malformedRequestGetsAnError(String method, String headers, String expected) throws Exception {
         HttpRequest.Builder request = request().method(method, BodyPublishers.noBody());
         for (String header : headers == null ? new String[0] : headers.split(", ", -1)) {
             String[] parts = header.split(": ", -1);
@@ -82,7 +82,7 @@ class HttpStrangersTest {
     }
 
     @Test
-    void aFirstWordThatIsNoMembersIsRefused() throws Exception {
+    void invalidHelloIsRejected() throws Exception {
         assertThat(shown(open(frames("hello".getBytes(StandardCharsets.UTF_8)))))
                 .startsWith("403 not a member's Hello");
         assertThat(shown(open(new byte[] {1, 2, 3}))).isEqualTo("400 body: frame 1 goes beyond its end");
@@ -235,7 +235,7 @@ class HttpStrangersTest {
     }
 
     @Test
-    void nonsenseIsAnsweredAndDoesNoHarm() throws Exception {
+    void randomRequestsDoNotDisturbMembers() throws Exception {
         Random random = new Random(1);
         Set<Integer> expected = Set.of(200, 202, 400, 403, 404, 405, 409, 413, 503);
         HttpResponse<byte[]> opened = open(frames(hello("registry")));

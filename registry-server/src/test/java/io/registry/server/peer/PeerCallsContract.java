@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How nodes ask one another, whatever carries it. */
+/** Calls between members, for every transport. */
 abstract class PeerCallsContract {
 
     private final PeerFixture fixture;
@@ -93,14 +93,14 @@ abstract class PeerCallsContract {
     }
 
     @Test
-    void whoDoesNotAnswerInTimeMayHaveDoneIt() {
+    void timeoutFailsAsUnanswered() {
         two.answers = (from, command) -> new CompletableFuture<>();
 
         assertFailure(ask("x", Duration.ofMillis(100)), Reason.UNANSWERED, "node two: no answer within 100 ms");
     }
 
     @Test
-    void whoseStreamEndsMeanwhileMayHaveDoneIt() {
+    void closedStreamFailsAsUnanswered() {
         CountDownLatch asked = new CountDownLatch(1);
         two.answers = (from, command) -> {
             asked.countDown();
@@ -119,7 +119,7 @@ abstract class PeerCallsContract {
     }
 
     @Test
-    void whoCannotBeReachedWasNotAsked() {
+    void callToAStoppedPeerFailsAsUnreached() {
         two.stop();
         Await.until("the end is noticed", PATIENCE, () -> !one.to(two).isUp());
 
@@ -127,7 +127,7 @@ abstract class PeerCallsContract {
     }
 
     @Test
-    void whoIsNoMemberWasNotAsked() {
+    void callToANonMemberFailsAsUnreached() {
         assertFailure(
                 one.channel.ask(new NodeId("nobody"), new byte[0], PATIENCE),
                 Reason.UNREACHED,
@@ -135,7 +135,7 @@ abstract class PeerCallsContract {
     }
 
     @Test
-    void moreThanTheBoundIsNotAsked() {
+    void callsBeyondTheLimitAreNotSent() {
         List<CompletableFuture<byte[]>> open = new CopyOnWriteArrayList<>();
         two.answers = (from, command) -> {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** With whom a node speaks, and what becomes of its streams, whatever carries them. */
+/** Authentication of peers and the life cycle of their streams, for every transport. */
 abstract class PeerChannelContract {
 
     final PeerFixture fixture;
@@ -44,22 +44,22 @@ abstract class PeerChannelContract {
     }
 
     @Test
-    void whoDoesNotKnowTheSecretIsRefused() {
+    void peerWithAWrongSecretIsRejected() {
         assertRefused(with(fixture.config("two", 1), new PeerSecret("registry", "another secret of a cluster")));
     }
 
     @Test
-    void whoIsOfAnotherClusterIsRefused() {
+    void peerOfAnotherClusterIsRejected() {
         assertRefused(with(fixture.config("two", 1), new PeerSecret("other", PeerFixture.SECRET.secret())));
     }
 
     @Test
-    void whoSpeaksNoVersionThatIsKnownIsRefused() {
+    void peerWithoutACommonVersionIsRejected() {
         assertRefused(with(fixture.config("two", 1), new Versions(2, 3)));
     }
 
     @Test
-    void twoVersionsSpeakTheOneThatBothKnow() {
+    void olderAndNewerPeersUseTheirCommonVersion() {
         TestNode older = fixture.start(fixture.config("one", 1));
         TestNode newer = fixture.start(with(fixture.config("two", 1), new Versions(1, 2)));
 
@@ -97,7 +97,7 @@ abstract class PeerChannelContract {
 
     /** A member that has taken the place and address of another is not taken for it. */
     @Test
-    void anotherNodeAtTheAddressIsNotSpokenTo() {
+    void unexpectedNodeAtTheAddressIsRejected() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(one, two);
@@ -152,7 +152,7 @@ abstract class PeerChannelContract {
     }
 
     @Test
-    void figuresOfEachPeerAreKept() {
+    void metricsAreCountedPerPeer() {
         TestNode one = fixture.start(fixture.config("one", 1));
         TestNode two = fixture.start(fixture.config("two", 1));
         awaitHearing(one, two);

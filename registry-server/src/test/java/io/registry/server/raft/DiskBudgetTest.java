@@ -242,7 +242,7 @@ class DiskBudgetTest {
     }
 
     @Test
-    void whatAnInterruptedSnapshotLeftIsRemovedAtTheStart() throws IOException {
+    void partialSnapshotIsDeletedAtStart() throws IOException {
         try (LogFixture log = LogFixture.open(config(directory, 0))) {
             log.propose(LogFixture.put(1));
         }

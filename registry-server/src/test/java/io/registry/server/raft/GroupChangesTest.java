@@ -104,39 +104,39 @@ class GroupChangesTest {
     }
 
     @Test
-    void whoDoesNotAnswerIsNotAdded() {
+    void unreachableNodeIsNotAdded() {
         assertRefused(
                 other.http(), "address: " + other.http() + ", which does not answer on its Raft port " + other.raft());
     }
 
     @Test
-    void whoIsAMemberIsNotAdded() {
+    void existingMemberIsNotAdded() {
         assertRefused(SELF.http(), "address: " + SELF.http() + " (expected: not that of a member:");
     }
 
     @Test
-    void whoWasRemovedIsNotAddedWithWhatItKnew() throws IOException {
+    void removedMemberWithOldDataIsNotAdded() throws IOException {
         saying(other, new Known(7, List.of(SELF), true));
 
         assertRefused(other.http(), "a member that was removed (expected: a node with an empty data directory)");
     }
 
     @Test
-    void whoBelongsElsewhereIsNotAdded() throws IOException {
+    void memberOfAnotherClusterIsNotAdded() throws IOException {
         saying(other, new Known(7, List.of(other), false));
 
         assertRefused(other.http(), "which belongs to a cluster already (expected: a node that waits)");
     }
 
     @Test
-    void whoHasNotFoundTheClusterIsNotAdded() throws IOException {
+    void nodeThatHasNotFoundTheClusterIsNotAdded() throws IOException {
         saying(other, Known.NOTHING);
 
         assertRefused(other.http(), "which has not found this cluster yet");
     }
 
     @Test
-    void whoCallsItselfOtherwiseIsNotAdded() throws IOException {
+    void nodeAdvertisingAnotherAddressIsNotAdded() throws IOException {
         ClusterMember elsewhere = new ClusterMember(other.id(), "10.0.0.1:8848", "", other.raft());
         saying(elsewhere, new Known(7, List.of(SELF), false));
 
@@ -151,7 +151,7 @@ class GroupChangesTest {
     }
 
     @Test
-    void whoIsNoMemberIsNotRemoved() {
+    void removingANonMemberFails() {
         assertThatThrownBy(() -> fixture.log.changes().remove("10.0.0.9:8848"))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND))

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is known of the members, in memory and in its file. */
+/** The member list, in memory and in its file. */
 class GroupMembershipTest {
 
     private static final ClusterMember A = member("a", 1);
@@ -61,7 +61,7 @@ class GroupMembershipTest {
     }
 
     @Test
-    void whatIsOlderHasNoEffect() throws IOException {
+    void olderMemberListIsIgnored() throws IOException {
         GroupMembership membership = membership();
         membership.learn(7, List.of(A, B));
 
@@ -72,7 +72,7 @@ class GroupMembershipTest {
     }
 
     @Test
-    void whoIsNoLongerAMemberKnowsAlsoAfterARestart() throws IOException {
+    void ownRemovalSurvivesARestart() throws IOException {
         GroupMembership membership = membership();
         membership.learn(7, List.of(B, C));
         assertThat(membership.left()).as("it never was one").isFalse();
@@ -103,7 +103,7 @@ class GroupMembershipTest {
     }
 
     @Test
-    void aListenerThatFailsCostsNoOtherTheNews() throws Exception {
+    void throwingListenerDoesNotAffectOthers() throws Exception {
         GroupMembership membership = membership();
         List<List<ClusterMember>> told = new CopyOnWriteArrayList<>();
         membership.listen(members -> {

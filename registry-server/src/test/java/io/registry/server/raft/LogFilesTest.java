@@ -79,7 +79,7 @@ class LogFilesTest {
     }
 
     @Test
-    void whatWasAllocatedIsNoDamage() throws IOException {
+    void preallocatedSpaceIsNotCorruption() throws IOException {
         byte[] longer = Arrays.copyOf(whole, whole.length + (64 << 10));
 
         check(longer);

@@ -31,7 +31,7 @@ class RaftLogTest {
     private Path directory;
 
     @Test
-    void whatIsAnsweredIsVisible() {
+    void acknowledgedWriteIsVisible() {
         try (LogFixture log = LogFixture.open(directory)) {
             log.propose(LogFixture.put(80));
 
@@ -42,7 +42,7 @@ class RaftLogTest {
     }
 
     @Test
-    void whatWasAnsweredIsThereWhenTheLogIsOpenedAgain() throws InterruptedException {
+    void acknowledgedWritesSurviveReopening() throws InterruptedException {
         PersistentState before;
         try (LogFixture log = LogFixture.open(directory)) {
             log.register(1, 300);
@@ -61,7 +61,7 @@ class RaftLogTest {
 
     /** A snapshot waits until all that it holds has been reported to the listener. */
     @Test
-    void aChangeThatIsNotTakenInHoldsUpNothing() throws InterruptedException {
+    void listenerFailureDoesNotBlockLaterWrites() throws InterruptedException {
         RaftConfig config = new RaftConfig(directory, "test", LogFixture.NODE, 0, 100, null);
         try (LogFixture log = LogFixture.open(config, change -> failAbout("10.0.0.1:80", change.address()))) {
             log.propose(LogFixture.put(80));
@@ -72,7 +72,7 @@ class RaftLogTest {
     }
 
     @Test
-    void aServiceThatIsNotTakenInAtTheStartCostsNoOtherItsTurn() {
+    void listenerFailureAtStartDoesNotAffectOtherServices() {
         ServiceKey stock = new ServiceKey("public", "DEFAULT_GROUP", "stock");
         Instance instance = Instance.builder("10.0.0.1", 80).ephemeral(false).build();
         try (LogFixture log = LogFixture.open(directory)) {

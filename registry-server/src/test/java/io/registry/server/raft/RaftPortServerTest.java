@@ -55,7 +55,7 @@ class RaftPortServerTest {
     }
 
     @Test
-    void whoKnowsTheSecretIsAnswered() throws IOException {
+    void callerWithTheSecretIsServed() throws IOException {
         assertThat(ask(SECRET)).isEqualTo(QUESTION);
     }
 
@@ -71,7 +71,7 @@ class RaftPortServerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"another secret of the tests", ""})
-    void whoKnowsAnotherOneIsNot(String other) {
+    void callerWithAWrongSecretIsRejected(String other) {
         PeerSecret wrong = other.isEmpty() ? new PeerSecret("another", SECRET.secret()) : new PeerSecret("test", other);
 
         assertThatThrownBy(() -> ask(wrong)).isInstanceOf(RaftPortClient.Unreached.class);

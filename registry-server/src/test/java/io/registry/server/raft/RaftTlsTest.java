@@ -112,7 +112,7 @@ class RaftTlsTest {
     }
 
     @Test
-    void whoSpeaksNoTlsIsNotAnsweredThoughItKnowsTheSecret() throws IOException {
+    void plaintextCallerIsRejectedDespiteTheSecret() throws IOException {
         SocketTls required = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(required);
 
@@ -131,7 +131,7 @@ class RaftTlsTest {
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityIsNotTakenInEitherDirectionUntilItIsReplaced() throws IOException {
+    void untrustedCertificateIsRejectedInBothDirectionsUntilReplaced() throws IOException {
         SocketTls called = tls(Step.REQUIRED, own);
         InetSocketAddress address = serve(called);
         SocketTls caller = tls(Step.REQUIRED, foreign);
@@ -158,7 +158,7 @@ class RaftTlsTest {
 
     /** A certificate is beside the secret, and not in its place. */
     @Test
-    void whoShowsACertificateHasToKnowTheSecretAllTheSame() throws IOException {
+    void certificateDoesNotReplaceTheSecret() throws IOException {
         InetSocketAddress address = serve(
                 InetAddress.getLoopbackAddress(), tls(Step.REQUIRED, own), new PeerSecret("test", "another secret"));
 

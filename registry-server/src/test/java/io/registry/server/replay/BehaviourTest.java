@@ -328,7 +328,7 @@ class BehaviourTest {
 
     @Test
     @DisplayName("ODD-18 the context path alone leads to the one with a slash")
-    void contextPathAlone() {
+    void bareContextPathRedirects() {
         WireClient.Answer answer = client.send("GET", "/nacos", null, Map.of(), null);
 
         assertThat(answer.status()).isEqualTo(302);

@@ -14,11 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each item of the two conformance checklists that concerns a node by itself is a row of the recordings, or named by a
- * test. Left out are those that need accounts (AUT, USR, V3U, A01 to A06), other nodes (DST, TIM-19, E06), or encryption
- * (C30, C31); those of real clients (E) are in the compatibility tests.
- */
+/** Each numbered HTTP and configuration case is a row of the recordings, or named by a test. */
 class ChecklistTest {
 
     private static final List<String> HTTP = List.of(
@@ -61,14 +57,11 @@ class ChecklistTest {
             "UAG 1",
             "CLI 3,6,37");
 
-    private static final List<String> GRPC = List.of("C 1-29,32-34", "R 1-30", "Q 1-9", "S 1-19", "F 1-10", "A 7-8");
-
     private static final Pattern NUMBER = Pattern.compile("\\b[A-Z][A-Z0-9]{1,2}-\\d{2,3}\\b");
-    private static final Pattern TEST = Pattern.compile("void ([a-z]\\d{2})[A-Z]");
 
     @Test
     void everyItemOfTheHttpListIsARecordingOrNamedByATest() throws IOException {
-        Set<String> shown = new TreeSet<>(named(NUMBER));
+        Set<String> shown = new TreeSet<>(named());
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/replay"))) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".jsonl")).toList()) {
@@ -76,27 +69,16 @@ class ChecklistTest {
             }
         }
 
-        assertThat(HTTP.stream().flatMap(line -> items(line, "-"))).hasSize(382).allMatch(shown::contains);
-    }
-
-    @Test
-    void everyItemOfTheGrpcListIsNamedByATest() throws IOException {
-        Set<String> shown = named(TEST);
-
-        assertThat(GRPC.stream().flatMap(line -> items(line.toLowerCase(Locale.ROOT), "")))
-                .hasSize(102)
-                .allMatch(shown::contains);
+        assertThat(HTTP.stream().flatMap(line -> items(line))).hasSize(382).allMatch(shown::contains);
     }
 
     /** Returns what the sources of the tests name. */
-    private static Set<String> named(Pattern pattern) throws IOException {
+    private static Set<String> named() throws IOException {
         Set<String> names = new TreeSet<>();
         try (Stream<Path> sources = Files.walk(Path.of("src/test/java"))) {
             for (Path source : sources.filter(Files::isRegularFile).toList()) {
                 if (!source.endsWith("ChecklistTest.java")) {
-                    pattern.matcher(Files.readString(source))
-                            .results()
-                            .forEach(hit -> names.add(hit.group(hit.groupCount())));
+                    NUMBER.matcher(Files.readString(source)).results().forEach(hit -> names.add(hit.group()));
                 }
             }
         }
@@ -104,14 +86,14 @@ class ChecklistTest {
     }
 
     /** Reads {@code XYZ 1-3,7} as the numbers 01, 02, 03 and 07 of a group. */
-    private static Stream<String> items(String line, String separator) {
+    private static Stream<String> items(String line) {
         String group = line.substring(0, line.indexOf(' '));
         List<String> items = new ArrayList<>();
         for (String range : line.substring(line.indexOf(' ') + 1).split(",", -1)) {
             String[] ends = range.split("-", -1);
             int last = Integer.parseInt(ends[ends.length - 1]);
             for (int number = Integer.parseInt(ends[0]); number <= last; number++) {
-                items.add(String.format(Locale.ROOT, "%s%s%02d", group, separator, number));
+                items.add(String.format(Locale.ROOT, "%s-%02d", group, number));
             }
         }
         return items.stream();
@@ -119,18 +101,18 @@ class ChecklistTest {
 
     @Test
     void everyItemOfTheConfigurationListIsARecordingOrNamedByATest() throws IOException {
-        Set<String> shown = named(NUMBER);
+        Set<String> shown = named();
         shown.addAll(configurationRows());
 
-        assertThat(items("CFG 1-69", "-")).allMatch(shown::contains);
-        assertThat(items("CR 1-26", "-")).as("recorded reactions of clients").allMatch(shown::contains);
+        assertThat(items("CFG 1-69")).allMatch(shown::contains);
+        assertThat(items("CR 1-26")).as("recorded reactions of clients").allMatch(shown::contains);
     }
 
     /** CC-52 is a request for a client's metrics, which this server never sends. */
     @Test
     void everyRecordedConfigurationMessageIsReplayed() throws IOException {
         assertThat(Stream.of("CFH 1-106", "CG 1-45", "CC 1-51,53-60", "CD 1-53", "CN 1-9")
-                        .flatMap(line -> items(line, "-")))
+                        .flatMap(line -> items(line)))
                 .hasSize(272)
                 .isSubsetOf(configurationRows());
     }

@@ -103,7 +103,7 @@ class HealthCheckIT {
 
     @Test
     @DisplayName("TIM-12 TIM-13 an HTTP check that is asked for patience, or sent elsewhere, fails the third time")
-    void patienceIsLimited() {
+    void status503OrRedirectIsUnhealthyAfterThreeChecks() {
         awaitHealth("tim12", false);
         awaitHealth("tim13", false);
 
@@ -114,7 +114,7 @@ class HealthCheckIT {
 
     @Test
     @DisplayName("TIM-14 TIM-15 an HTTP check that is refused fails at once")
-    void refusalIsFinal() {
+    void refusedHttpCheckIsUnhealthy() {
         awaitHealth("tim14", false);
         awaitHealth("tim15", false);
     }
@@ -156,7 +156,7 @@ class HealthCheckIT {
     }
 
     @Test
-    void s18AnAddressOutsideTheAllowedNetworksIsNotAsked() throws IOException {
+    void addressOutsideTheAllowedNetworksIsNotProbed() throws IOException {
         awaitHealth("inside", false);
         // Three rounds at the slowest rhythm, by the clock of another check.
         try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -43,7 +43,7 @@ class SdkDepartureTest {
     }
 
     @Test
-    void whoFollowsKnowsWhenTheCallReturns() {
+    void subscribersAreUpdatedWhenTheCallReturns() {
         String service = Unique.name("leaving");
         Instance leaving = Instance.of("10.1.1.1", 8080);
         try (NamingService provider = client("provider");
@@ -70,7 +70,7 @@ class SdkDepartureTest {
     }
 
     @Test
-    void whoDoesNotAcknowledgeIsNamed() {
+    void subscriberWithoutAnAckIsReported() {
         String service = Unique.name("leaving");
         Instance leaving = Instance.of("10.1.1.1", 8080);
         try (NamingService provider = client("provider");

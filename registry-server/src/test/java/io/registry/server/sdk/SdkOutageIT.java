@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the application wants is made good after every outage, without the application doing anything. */
+/** The client restores registrations and subscriptions by itself after every outage. */
 class SdkOutageIT {
 
     private static final int SERVICES = 1_000;
@@ -156,7 +156,7 @@ class SdkOutageIT {
 
     @Test
     @Tag("long")
-    void serverThatOnlyHearsIsGivenUpAndItsOtherNodeTakenOver() {
+    void clientFailsOverFromAServerThatStopsResponding() {
         String service = newService();
         try (CutProxy deaf = CutProxy.to(server.port());
                 CutProxy good = CutProxy.to(server.port());

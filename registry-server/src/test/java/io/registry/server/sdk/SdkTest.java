@@ -98,7 +98,7 @@ class SdkTest {
     }
 
     @Test
-    void whatTheServerRefusesIsThrownAndNotWanted() {
+    void rejectedRegistrationThrowsAndIsNotRetried() {
         String service = Unique.name("sdk");
         naming.registerInstance(
                 service, "g1", Instance.builder("10.1.1.1", 80).ephemeral(false).build());

@@ -94,7 +94,7 @@ class NacosVariablesTest {
     }
 
     @Test
-    void portsAndKeysAreTaken() {
+    void portsAndKeysAreTranslated() {
         Start start = start(
                 KEYS,
                 "NACOS_APPLICATION_PORT=8850;NACOS_CONSOLE_PORT=8081;NACOS_CONSOLE_CONTEXTPATH=/ui",

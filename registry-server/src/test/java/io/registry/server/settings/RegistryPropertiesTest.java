@@ -339,7 +339,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void s07AddressBeyondLoopbackNeedsAChoice() {
+    void addressBeyondLoopbackNeedsAChoice() {
         assertThatThrownBy(() -> read(Map.of("server.address", "0.0.0.0"))).hasMessage("""
                         registry.access.mode: not set, and server.address=0.0.0.0 can be reached from other machines \
                         (expected: both of these; required instead of open where everybody has to log in)
@@ -354,7 +354,7 @@ class RegistryPropertiesTest {
     /** Others have shipped it, and everybody can sign with it; and what is too short can be tried out. */
     @ParameterizedTest
     @ValueSource(strings = {"SecretKey012345678901234567890123456789012345678901234567890123456789", "short"})
-    void s04KeysThatAreKnownOrTooShortAreRefused(String key) {
+    void keysThatAreKnownOrTooShortAreRefused(String key) {
         String given = Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.US_ASCII));
 
         assertThatThrownBy(() -> read(Map.of("registry.access.token-keys", given)))
@@ -419,7 +419,7 @@ class RegistryPropertiesTest {
     }
 
     @Test
-    void whatLooksLikeAMistypedSettingIsReported() {
+    void likelyMistypedSettingIsReported() {
         StandardEnvironment environment = new StandardEnvironment();
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
         environment

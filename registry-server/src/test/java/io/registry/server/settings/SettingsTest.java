@@ -78,7 +78,7 @@ class SettingsTest {
     }
 
     @Test
-    void whereBothNamesExistTheOperatorIsToldToChoose(@TempDir Path directory) throws IOException {
+    void directoriesWithAndWithoutASpaceCauseAWarning(@TempDir Path directory) throws IOException {
         Files.createDirectory(directory.resolve("data"));
         Path spaced = Files.createDirectory(directory.resolve("data "));
         Settings settings = Settings.of(Map.of("registry.data-dir", spaced.toString()));

@@ -12,14 +12,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A check that cannot object is worth nothing: something essential is left out in turn, and the right check must notice. */
+/** Disables one mechanism at a time and expects the matching check of the simulation to fail. */
 class NamingAblationTest {
 
     private static final Duration NEVER = Duration.ofDays(1);
 
     /** The gate before every call is open while the node still loads. */
     @Test
-    void aNodeSpeaksThatKnowsNothingYet() {
+    void servingBeforeTheInitialLoadIsDetected() {
         assertThat(objections(Kind.WILD, NodeMake.REAL.impatient(), 5))
                 .anyMatch(report -> report.contains("speaks before it has loaded"));
     }

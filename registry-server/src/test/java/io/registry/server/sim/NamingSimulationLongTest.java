@@ -16,7 +16,7 @@ class NamingSimulationLongTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingIsObjectedTo(Kind kind) {
+    void invariantsHoldForManySeeds(Kind kind) {
         NamingTotals totals = NamingTotals.of(new NamingSimulation(kind, NodeMake.REAL), FIRST, COUNT);
 
         assertThat(totals.failedSeeds())

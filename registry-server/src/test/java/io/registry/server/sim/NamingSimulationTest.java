@@ -53,7 +53,7 @@ class NamingSimulationTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {23, 37, 362, 483, 2767})
-    void norWhenMembersReconnectAtDifferentTimes(long seed) {
+    void noInstanceIsMissingWhenMembersReconnectAtDifferentTimes(long seed) {
         assertThat(NamingTotals.of(new NamingSimulation(Kind.CUT, NodeMake.REAL), seed, 1)
                         .failures())
                 .isEmpty();

@@ -173,7 +173,7 @@ class BackupFileTest {
     }
 
     @Test
-    void theLengthIsKnownBefore() throws IOException {
+    void predictedLengthEqualsTheFileLength() throws IOException {
         PersistentState state = applied(2, 500).state();
 
         assertThat(BackupFile.length(ORIGIN, BackupFile.stateBytes(state))).isEqualTo(bytes(state).length);
@@ -182,7 +182,7 @@ class BackupFileTest {
     }
 
     @Test
-    void nothingCanBeSavedToo() throws IOException {
+    void emptyStateCanBeBackedUp() throws IOException {
         assertThat(check(bytes(PersistentState.EMPTY)).counts())
                 .isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
     }
@@ -240,7 +240,7 @@ class BackupFileTest {
     }
 
     @Test
-    void whatIsNotFromTheBackupIsAnObstacleAndStaysAsItIs() throws IOException {
+    void restoreOverForeignDataFailsAndChangesNothing() throws IOException {
         BackupFile file = check(bytes(applied(5, 300).state()));
         PersistentStore store = new PersistentStore();
         store.apply(new PersistentCommand.PutNamespace(new Namespace("not in it", "n", "")));

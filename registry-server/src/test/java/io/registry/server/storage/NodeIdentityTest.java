@@ -48,7 +48,7 @@ class NodeIdentityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"file", "file/data"})
-    void whatCannotBeADirectoryIsRefusedWithTheReason(String name) throws IOException {
+    void pathBlockedByAFileIsRejectedWithTheReason(String name) throws IOException {
         Files.writeString(parent.resolve("file"), "");
         Path directory = parent.resolve(name);
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may look into a data directory that is there already. */
+/** File permissions of an existing data directory. */
 class PrivateFilesTest {
 
     @TempDir

@@ -22,7 +22,7 @@ class SenderTest {
     }
 
     @Test
-    void whatOneTurnGivesChangesThreadsTogetherAndIsDoneInOrder() {
+    void tasksOfOneTurnAreBatchedAndRunInOrder() {
         sender.submit(1, () -> done.add("a"));
         sender.submit(1, () -> {
             throw new IllegalStateException("a push that fails");
@@ -40,7 +40,7 @@ class SenderTest {
     }
 
     @Test
-    void whatFailsTakesNoRoomForGood() {
+    void failedTaskReleasesItsBudget() {
         sender.submit(100, () -> {
             throw new StackOverflowError("a push that fails");
         });
@@ -54,7 +54,7 @@ class SenderTest {
     }
 
     @Test
-    void whoFailsWhenThereIsRoomCostsNoOtherTheNews() {
+    void throwingReadyCallbackDoesNotAffectOthers() {
         sender.submit(100, () -> {});
         sender.isReady(() -> {
             throw new IllegalStateException("a subscriber that fails");

@@ -43,7 +43,7 @@ class UnacknowledgedTest {
     }
 
     @Test
-    void whatIsKeptIsBoundedInBytesAndTheOldestGoFirst() {
+    void pendingBytesAreBoundedAndTheOldestAreEvicted() {
         for (int i = 1; i <= 100; i++) {
             Datagram datagram = datagram("s" + i);
             waits.await(subscriber(1), datagram);
@@ -58,7 +58,7 @@ class UnacknowledgedTest {
     }
 
     @Test
-    void whatManyWaitForIsKeptOnceAndNothingWhenAllHaveIt() {
+    void sharedDatagramIsStoredOnceUntilAllAcknowledge() {
         Datagram datagram = datagram("orders");
         for (int port = 1; port <= 100; port++) {
             waits.await(subscriber(port), datagram);

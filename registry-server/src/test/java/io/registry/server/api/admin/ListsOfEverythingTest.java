@@ -200,7 +200,7 @@ class ListsOfEverythingTest {
     }
 
     @Test
-    void ofWhatIsHiddenOnlyAThousandAddressesAreListed() {
+    void verificationListsAtMost1000HiddenAddresses() {
         ServiceKey orders = service("orders");
         for (int client = 1; client <= 3; client++) {
             List<InstanceBytes> instances = new ArrayList<>();

@@ -21,7 +21,7 @@ class SwitchValidatorTest {
     }
 
     @Test
-    void valuesAreRefusedInTheWordsOfTheProtocol() {
+    void invalidValuesGetNacosErrorMessages() {
         refused("pushCacheMillis", "5000", "min cache time for http or tcp is too small(<10000)");
         refused("defaultCacheMillis", "500", "min default cache time  is too small(<1000)");
         refused("pushVersion", "java:1.x", "illegal version, must match: [0-9]+\\.[0-9]+\\.[0-9]+");
@@ -41,7 +41,7 @@ class SwitchValidatorTest {
     }
 
     @Test
-    void whatIsAcceptedIsStoredInOneForm() {
+    void acceptedValuesAreNormalized() {
         assertThat(SwitchValidator.check("lightBeatEnabled", "Y"))
                 .isEqualTo(new SwitchValidator.Setting("lightBeatEnabled", "true"));
         assertThat(SwitchValidator.check("pushEnabled", "Y"))
@@ -54,7 +54,7 @@ class SwitchValidatorTest {
     }
 
     @Test
-    void whatWasSetIsShown() {
+    void changedSwitchesAppearInTheJson() {
         Switches switches = new Switches(new PersistentStore());
         switches.setLocal("httpHealthParams", "{\"max\":3000,\"min\":500,\"factor\":0.85}");
         switches.setLocal("limitedUrlMap", "/x:418,/x:503");

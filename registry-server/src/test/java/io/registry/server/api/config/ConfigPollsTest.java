@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who polls is answered when there is something to say, and all together take no more than there is room for. */
+/** Long polls end on a change or a timeout, and share a memory budget. */
 class ConfigPollsTest {
 
     private final ConfigFixture member = new ConfigFixture();
@@ -74,7 +74,7 @@ class ConfigPollsTest {
     }
 
     @Test
-    void whereThereIsNoRoomPollsAreRefusedUntilOthersHaveEnded() {
+    void pollsOverTheBudgetAreRejectedUntilOthersEnd() {
         List<CompletableFuture<Response>> held = List.of(poll(absent("a")), poll(absent("b")), poll(absent("c")));
         held.forEach(each -> assertThat(each).isNotDone());
 

@@ -22,19 +22,19 @@ class BeatTextTest {
     }
 
     @Test
-    void whatIsMissingHasItsDefault() {
+    void missingFieldsGetDefaults() {
         assertThat(BeatText.parse("{\"cluster\":\"\",\"metadata\":null,\"cpu\":{\"x\":[1]}}"))
                 .isEqualTo(new BeatText(null, null, null, 1.0, true, Map.of()));
     }
 
     @Test
-    void aNumberMayComeAsTextAndATruthToo() {
+    void numbersAndBooleansMayBeStrings() {
         assertThat(BeatText.parse("{\"port\":\"80\",\"weight\":\"3\",\"ephemeral\":\"false\"}"))
                 .isEqualTo(new BeatText(null, 80, null, 3.0, false, Map.of()));
     }
 
     @Test
-    void whatIsNoObjectOrHasAMemberOutOfRangeIsRefused() {
+    void malformedOrOutOfRangeHeartbeatIsRejected() {
         for (String text : new String[] {"{not json", "[]", "1", "{\"metadata\":1}", "{\"weight\":\"x\"}"}) {
             assertThatThrownBy(() -> BeatText.parse(text)).as(text).isInstanceOf(RegistryException.class);
         }
@@ -44,7 +44,7 @@ class BeatTextTest {
     }
 
     @Test
-    void noHasAllItsWordsAndABlankIsNothing() {
+    void everySpellingOfFalseParsesAndBlankMeansDefault() {
         for (String no : new String[] {"false", "\"FALSE\"", "0", "\"no\""}) {
             assertThat(BeatText.parse("{\"ephemeral\":" + no + "}").ephemeral())
                     .as(no)

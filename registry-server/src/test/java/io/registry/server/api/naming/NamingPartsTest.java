@@ -77,7 +77,7 @@ class NamingPartsTest {
     }
 
     @Test
-    void aSearchWordMayStandAnywhereAndAStarStandsForAnything() {
+    void searchMatchesSubstringsAndWildcards() {
         assertThat(Glob.containing(null).test("x")).isTrue();
         assertThat(Glob.containing("bc").test("abcd")).isTrue();
         assertThat(Glob.containing("b*d").test("abcd")).isTrue();

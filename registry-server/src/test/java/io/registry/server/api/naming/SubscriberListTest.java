@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What one node lists of its own subscribers and of those that two others tell, a few at a time. */
+/** Paging through the subscribers of three members. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class SubscriberListTest {
 
@@ -172,7 +172,7 @@ class SubscriberListTest {
     }
 
     @Test
-    void whoCannotBeAskedIsNamedAndTheOthersAreListed() {
+    void unreachableMemberIsReportedAndOthersAreListed() {
         subscribe("c1", "10.0.0.1", 5001, "shop", service("orders"), "");
         others.put(N3, List.of(there("c2", "10.0.0.2", 5001, "shop", "orders")));
         others.remove(N2);

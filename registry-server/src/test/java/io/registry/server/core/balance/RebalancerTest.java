@@ -83,7 +83,7 @@ class RebalancerTest {
     }
 
     @Test
-    void aNodeThatStopsIsDoneAlsoWhereAClientCannotBeAsked() {
+    void evacuationCompletesThoughARedirectFails() {
         cluster(3, 60, 10, 20);
         broken = true;
 
@@ -148,7 +148,7 @@ class RebalancerTest {
     }
 
     @Test
-    void whereItIsSwitchedOffNothingIsMovedButByAnOperator() {
+    void disabledRebalancingRunsOnlyOnRequest() {
         cluster(new BalanceConfig(false, Duration.ZERO, 500, Duration.ZERO), 30, 0, 0);
         time.advance(Duration.ofMinutes(5));
         assertThat(movesMillis).isEmpty();
@@ -175,7 +175,7 @@ class RebalancerTest {
     }
 
     @Test
-    void aNodeThatStopsWaitsForThoseWhoStayNoLongerThanItIsAllowed() {
+    void evacuationTimesOutWhenClientsStay() {
         obedience = Obedience.STAYS;
         cluster(3, 60, 0, 0);
 

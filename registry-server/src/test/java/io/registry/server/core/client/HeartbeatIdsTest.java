@@ -60,7 +60,7 @@ class HeartbeatIdsTest {
     }
 
     @Test
-    void otherClientsAreNoneOfThese() throws UnknownHostException {
+    void otherClientIdsAreNotHeartbeatIds() throws UnknownHostException {
         for (String ip : List.of("127.0.0.1", "::1", "fe80::1%1")) {
             ClientId connection =
                     ConnectionIds.of(1_700_000_000_000L, new InetSocketAddress(InetAddress.getByName(ip), 5000));

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What one instance does to the others that are looked at with it. */
+/** Failure isolation and cost of heartbeat checks. */
 class HeartbeatMonitorTest {
 
     private final ManualTime time = new ManualTime();
@@ -30,7 +30,7 @@ class HeartbeatMonitorTest {
     private int looks;
 
     @Test
-    void oneThatFailsKeepsNoOtherAliveAndIsRetried() {
+    void failedExpiryIsRetriedAndDelaysNoOther() {
         monitor.setListener(new Silence());
         for (int port = 1; port <= 4; port++) {
             monitor.registered(HeartbeatIds.of(orders, "127.0.0.1", port), orders, "127.0.0.1", port);
@@ -50,7 +50,7 @@ class HeartbeatMonitorTest {
     }
 
     @Test
-    void anInstanceIsLookedAtNowAndThenHoweverOftenItRegistersAndWhateverItsTimes() {
+    void checkRateIsBoundedForAnyTimeoutsAndRegistrations() {
         List<Timeouts> all = List.of(
                 new Timeouts(15_000, 30_000, true),
                 new Timeouts(999_999_999_999_999_999L, 999_999_999_999_999_999L, false),

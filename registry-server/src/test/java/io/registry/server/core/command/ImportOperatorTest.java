@@ -79,7 +79,7 @@ class ImportOperatorTest {
     }
 
     @Test
-    void whatARestartedMemberImportedStaysUntilItsSourceIsSuperseded() {
+    void importsOfARestartedMemberStayUntilSuperseded() {
         publish(1, SOURCE, copy(1), copy(2));
         publish(1, "b2", copy(3));
         publish(2, SOURCE, copy(1));

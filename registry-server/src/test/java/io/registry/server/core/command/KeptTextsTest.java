@@ -30,7 +30,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What operators say is kept for good on every member, so each text and each number of texts has a bound. */
+/** Every member stores operators' texts permanently, so their length and number are limited. */
 class KeptTextsTest {
 
     private final CoreFixture core = new CoreFixture();

@@ -42,7 +42,7 @@ class MinorityTest {
     }
 
     @Test
-    void soDoesAConnectionWithoutASignOfLife() {
+    void timedOutConnectionStaysListedUntilThereIsAMajority() {
         ConnectionOperator connections = node.core.operators().connections();
         ClientId client = new ClientId("c1");
         connections.connected(

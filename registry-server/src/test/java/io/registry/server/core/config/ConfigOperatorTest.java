@@ -49,7 +49,7 @@ class ConfigOperatorTest {
     private final HistoryOperator history = configuration.history();
 
     @Test
-    void whatAWriteDoesNotNameStays() {
+    void publishKeepsOmittedFields() {
         publish(new ConfigOperator.Draft("a: 1", "YML", "", "shop", "about", List.of("x")), "");
         long id = entry().id();
         await(configuration.publish(ALICE, KEY, text("a: 2"), "", "caller"));

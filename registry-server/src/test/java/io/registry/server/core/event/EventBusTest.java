@@ -13,7 +13,7 @@ class EventBusTest {
     private final List<RegistryEvent> told = new ArrayList<>();
 
     @Test
-    void whateverASubscriberThrowsTheOthersAreNotified() {
+    void throwingSubscriberDoesNotAffectOthers() {
         events.subscribers(List.of(
                 event -> {
                     throw new IllegalStateException("a subscriber that fails");

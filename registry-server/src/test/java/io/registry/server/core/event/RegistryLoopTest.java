@@ -54,7 +54,7 @@ class RegistryLoopTest {
     }
 
     @Test
-    void whatATurnGivesRunsAfterIt() {
+    void nestedTaskRunsAfterTheCurrentOne() {
         List<String> order = new ArrayList<>();
         loop.post(() -> {
             loop.post(() -> order.add("given"));
@@ -65,7 +65,7 @@ class RegistryLoopTest {
     }
 
     @Test
-    void commandsAreRefusedAboveTheBoundAndFactsAreNot() {
+    void fullQueueRejectsCallsButNotPostedTasks() {
         List<CompletableFuture<Integer>> commands = new ArrayList<>();
         List<Integer> facts = new ArrayList<>();
         loop.post(() -> {
@@ -132,7 +132,7 @@ class RegistryLoopTest {
     }
 
     @Test
-    void whatWaitsIsDoneThoughTheLoopsOwnThreadIsClosed() {
+    void queuedTasksRunAfterExecutorShutdown() {
         thread.shutdownNow();
         List<Integer> facts = new ArrayList<>();
 

@@ -98,7 +98,7 @@ class MemberFileTest {
     }
 
     @Test
-    void aChangeIsSeenWhenTwoLooksHaveFoundTheSame() throws IOException {
+    void changeAppliesAfterTwoEqualReads() throws IOException {
         Files.writeString(file, "a:1\nb:2\n");
         assertThat(lookedAtTwice()).containsExactly("a:1", "b:2");
 
@@ -111,7 +111,7 @@ class MemberFileTest {
     }
 
     @Test
-    void theLookOfTheStartIsOneOfTheTwo() throws IOException {
+    void initialReadCountsAsTheFirstOfTwo() throws IOException {
         Files.writeString(file, "a:1\nb:2\n");
 
         assertThat(lookup.read()).containsExactly("a:1", "b:2");
@@ -137,7 +137,7 @@ class MemberFileTest {
 
     @ParameterizedTest
     @MethodSource("unusable")
-    void whatCannotBeUsedIsRefusedAsAWholeAndTheListBeforeHolds(String text, String why) throws IOException {
+    void invalidFileIsRejectedAndThePreviousListStays(String text, String why) throws IOException {
         Files.writeString(file, "x:1\ny:2\n");
         assertThat(lookedAtTwice()).containsExactly("x:1", "y:2");
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Names that lead to the members. */
+/** Member discovery through DNS. */
 class MemberNamesTest {
 
     private static final String NAME = "_registry._tcp.example.test";
@@ -70,7 +70,7 @@ class MemberNamesTest {
     }
 
     @Test
-    void whatWasFoundHoldsWhileTheNameIsNotResolved() {
+    void lastAddressesStayWhileResolutionFails() {
         MemberNames lookup = services();
         records = List.of("8848 n1.example.test");
         assertThat(lookup.addresses()).containsExactly("n1.example.test:8848");

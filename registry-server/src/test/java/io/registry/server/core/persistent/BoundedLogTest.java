@@ -23,7 +23,7 @@ class BoundedLogTest {
     private final BoundedLog bounded = new BoundedLog(log, store, BYTES_MAX);
 
     @Test
-    void whatACommandAddsIsWhatTheWholeStateGrowsBy() {
+    void predictedGrowthEqualsActualGrowth() {
         RandomCommands commands = new RandomCommands(7);
         PersistentStore measured = new PersistentStore();
         for (int i = 0; i < 3_000; i++) {

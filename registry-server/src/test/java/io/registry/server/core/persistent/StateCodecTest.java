@@ -39,7 +39,7 @@ class StateCodecTest {
     }
 
     @Test
-    void nothingIsAStateToo() throws IOException {
+    void emptyStateRoundTrips() throws IOException {
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes(PersistentState.EMPTY))))
                 .isEqualTo(PersistentState.EMPTY);
     }

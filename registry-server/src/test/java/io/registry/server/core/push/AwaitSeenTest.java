@@ -57,7 +57,7 @@ class AwaitSeenTest {
     }
 
     @Test
-    void whoHasNotAcknowledgedInTimeIsNamed() {
+    void subscriberWithoutATimelyAckIsReported() {
         CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
@@ -77,7 +77,7 @@ class AwaitSeenTest {
     }
 
     @Test
-    void oneThatUnsubscribesIsNotWaitedFor() {
+    void unsubscribedClientIsNotAwaited() {
         CompletableFuture<AckStatus> seen = leave(Duration.ofSeconds(3));
         core.time.advance(Duration.ofMillis(100));
         acknowledge(first);
@@ -111,7 +111,7 @@ class AwaitSeenTest {
     }
 
     @Test
-    void withoutPatienceTheAnswerIsAPicture() {
+    void zeroTimeoutReturnsTheCurrentStatus() {
         assertThat(leave(Duration.ZERO).join().missing()).containsExactly(first.client, second.client);
     }
 }

@@ -142,7 +142,7 @@ class ChangePushTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whateverHappensTheSubscriberHoldsTheListInItsOrder(long seed) {
+    void randomDeltasReproduceTheListInOrder(long seed) {
         Random random = new Random(seed);
         String clusters = seed % 2 == 0 ? "" : "a,b";
         List<CoreFixture.Receiver> publishers = new ArrayList<>();

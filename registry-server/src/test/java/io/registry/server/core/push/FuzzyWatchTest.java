@@ -118,7 +118,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void whatIsRepeatedIsStillTrue() {
+    void retriedPushCarriesTheCurrentState() {
         watch(true, List.of());
         core.time.advance(Duration.ofMillis(100));
         acknowledge(0);
@@ -136,7 +136,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void whatCannotBeRepeatedIsSentWhenTheClientTakesMore() {
+    void blockedRetryIsSentWhenTheStreamIsReady() {
         watch(true, List.of());
         core.time.advance(Duration.ofMillis(100));
         acknowledge(0);
@@ -233,7 +233,7 @@ class FuzzyWatchTest {
     }
 
     @Test
-    void whatCannotBeANameIsNotKept() {
+    void invalidKnownNamesAreNotStored() {
         watcher.ready = false;
         long before = core.pushes.subscriptionBytes();
         watch(

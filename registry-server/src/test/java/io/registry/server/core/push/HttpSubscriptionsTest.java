@@ -40,7 +40,7 @@ class HttpSubscriptionsTest {
             new HttpSubscriptions(core.loop, clock, core.pushes, (endpoint, ready) -> core.connect("way"));
 
     @Test
-    void whoNoLongerAsksIsForgottenWithAllThatWasKept() {
+    void expiredSubscriberReleasesItsMemory() {
         subscriptions.start();
         subscriptions.renew(service("orders"), Selection.ALL, CLIENT);
         subscriptions.renew(service("bills"), Selection.ALL, CLIENT);

@@ -165,7 +165,7 @@ class PushServiceTest {
     }
 
     @Test
-    void whatIsThereIsPushedOnceAfterTheAnswerToASubscription() {
+    void currentListIsPushedOnceAfterTheSubscribeResponse() {
         publish(1);
         subscribe();
         assertThat(subscriber.pushes).isEmpty();

@@ -60,7 +60,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void aSlowReaderReceivesEverythingAndEachServiceIsLookedAtOnce() {
+    void slowReaderReceivesAllServicesAtLinearCost() {
         int services = 3_000;
         ConnectionOperator connections = core.operators.connections();
         connections.connected(

@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Clients may subscribe to what is not there, so it is counted what that takes. */
+/** Clients may subscribe to services that do not exist, so the memory of subscriptions is limited. */
 class SubscriptionLimitTest {
 
     private static final long BYTES_MAX = 1_000_000;
@@ -78,7 +78,7 @@ class SubscriptionLimitTest {
     }
 
     @Test
-    void whatAllClientsTakeIsBoundedAndGivenBackWhenTheyGo() {
+    void totalMemoryIsBoundedAndReleasedOnDisconnect() {
         RegistryException refusal = null;
         int clients = 0;
         while (clients < 20 && (refusal == null || !refusal.getMessage().contains("of this node"))) {

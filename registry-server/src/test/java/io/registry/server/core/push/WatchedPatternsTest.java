@@ -59,7 +59,7 @@ class WatchedPatternsTest {
                 "DEFAULT*>>a-one",
                 "*>>*"
             })
-    void whatMatchesIsFoundWhereverThePatternHasItsStars(String pattern) {
+    void patternMatchesWithWildcardsInAnyPosition(String pattern) {
         publish("a-one");
         publish("b");
         patterns.add(pattern(pattern), "watch");
@@ -71,7 +71,7 @@ class WatchedPatternsTest {
     }
 
     @Test
-    void servicesAreLookedThroughOnceForAllWhoWatchThemAndFollowedFromThenOn() {
+    void watchersShareOneIncrementallyUpdatedMatchSet() {
         FuzzyPattern all = pattern("DEFAULT_GROUP>>*");
         publish("a");
         patterns.add(all, "first");
@@ -85,7 +85,7 @@ class WatchedPatternsTest {
     }
 
     @Test
-    void whatDidNotCountBeforeTakesThePlaceOfWhatHasGone() {
+    void matchBeyondTheLimitReplacesARemovedOne() {
         FuzzyPattern all = pattern("DEFAULT_GROUP>>*");
         List.of("a", "b", "c", "d", "e").forEach(this::publish);
         patterns.add(all, "watch");

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is shown of a connection that was asked to move, depending on what becomes of its client's new connection. */
+/** The instances of a migrated connection, depending on the client's next connection. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class OrphanPolicyTest {
 
@@ -77,7 +77,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whatIsDeregisteredAfterTheMoveIsGoneAtOnce() {
+    void deregistrationBySuccessorRemovesTheOrphanAtOnce() {
         drainOneThatPublishesBoth();
         Receiver successor = publishing("successor", ORDERS);
 
@@ -100,7 +100,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whatIsDeregisteredOverTheNextConnectionIsGoneAtOnce() {
+    void deregistrationAfterReconnectRemovesTheOrphanAtOnce() {
         drainOneThatPublishesBoth();
         Receiver back = core.connect("back");
 
@@ -111,7 +111,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whatOthersPublishIsNotDeregisteredByItsAddress() {
+    void deregistrationByAddressSparesLivePublishers() {
         drainOneThatPublishesBoth();
         publishing("living", ORDERS);
         core.operators.instances().register(CoreFixture.CALLER, STOCK, INSTANCE);
@@ -136,7 +136,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whatIsRegisteredAfterItWasDeregisteredIsKeptWhenItsConnectionIsDrained() {
+    void reregisteredInstanceSurvivesTheNextMigration() {
         drainOneThatPublishesBoth();
         deregister(core.connect("back"), ORDERS, INSTANCE);
         core.time.advance(Duration.ofSeconds(1));
@@ -149,7 +149,7 @@ class OrphanPolicyTest {
     }
 
     @Test
-    void whatIsRestoredAndWasDeregisteredAtAnotherMemberMeanwhileIsNotShown() {
+    void instanceDeregisteredElsewhereIsNotRestored() {
         publishing("before", ORDERS, STOCK);
         List<SavedRecord<ClientData>> kept = new ArrayList<>();
         core.distro.forEachRecord(record -> kept.add(new SavedRecord<>(record, Duration.ofSeconds(60))));

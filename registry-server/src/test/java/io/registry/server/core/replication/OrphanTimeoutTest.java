@@ -58,7 +58,7 @@ class OrphanTimeoutTest {
     private long sinceMillis;
 
     @Test
-    void itIsUnhealthyAfterTheOwnerLeaseAndRemovedAfterItsDeleteTimeout() {
+    void orphanIsUnhealthyAfterTheOwnerLeaseAndRemovedAfterItsDeleteTimeout() {
         register(NINETY_SECONDS);
         killOwner();
 
@@ -69,7 +69,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itIsUnhealthyAfterThirtySecondsIfItsOwnerShutDownGracefully() {
+    void orphanIsUnhealthy30SecondsAfterAGracefulShutdown() {
         register(NINETY_SECONDS);
         trio.node(1).loop.post(trio.node(1).distro::leave);
         killOwner();
@@ -80,7 +80,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itIsHealthyUntilItsHeartbeatTimeout() {
+    void orphanIsHealthyUntilItsHeartbeatTimeout() {
         register(Map.of(HEART_BEAT_TIMEOUT, "70000", IP_DELETE_TIMEOUT, "90000"));
         killOwner();
 
@@ -169,7 +169,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itOutlivesARestartOfItsOwner() {
+    void orphanSurvivesARestartOfItsOwner() {
         register(NINETY_SECONDS);
         trio.restart(1);
 
@@ -216,7 +216,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itStaysWhileHealthChecksAreSwitchedOff() {
+    void orphanStaysWhileHealthChecksAreOff() {
         register(Map.of());
         commit(new PersistentCommand.SetSwitch(Switches.CHECK, "false"));
         killOwner();
@@ -228,7 +228,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itOutlivesWarmRestartsButACrashLoopDoesNotExtendIt(@TempDir Path directory) throws IOException {
+    void orphanSurvivesWarmRestartsButACrashLoopDoesNotExtendIt(@TempDir Path directory) throws IOException {
         CoreFixture first = new CoreFixture();
         first.start(List.of());
         first.operators.instances().register(CALLER, ORDERS, instance(NINETY_SECONDS));
@@ -246,7 +246,7 @@ class OrphanTimeoutTest {
     }
 
     @Test
-    void itIsHealthyAtFirstIfAnOlderVersionSavedItWithTheOwnerLease(@TempDir Path directory) throws IOException {
+    void orphanSavedByAnOlderVersionStartsHealthy(@TempDir Path directory) throws IOException {
         CoreFixture before = new CoreFixture();
         before.start(List.of());
         before.operators.instances().register(CALLER, ORDERS, instance(NINETY_SECONDS));

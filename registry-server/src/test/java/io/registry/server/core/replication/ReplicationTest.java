@@ -37,7 +37,7 @@ class ReplicationTest {
 
     @Test
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void whoStopsWaitsNoLongerThanHeWantsThoughTheLoopIsStuck() throws InterruptedException {
+    void awaitAcknowledgedTimesOutWhileTheLoopIsStuck() throws InterruptedException {
         CoreFixture core = new CoreFixture();
         Replication replication = new Replication(core.loop, new CoreFixture.Lone(new NodeId("n1")), core.distro);
         CountDownLatch stuck = new CountDownLatch(1);

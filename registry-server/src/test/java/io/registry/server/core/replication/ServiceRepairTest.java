@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes that have not the same of a service, since news was lost, and what operators see and do about it. */
+/** Verification and repair of a service that differs among three members after lost messages. */
 class ServiceRepairTest {
 
     private static final NodeId N1 = new NodeId("n1");
@@ -58,7 +58,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void whatIsMissingOrOlderIsFoundWithItsOwner() {
+    void missingAndStaleRecordsAreReportedWithTheirOwner() {
         publish(1, FIRST, 80);
         trio.time.advance(Duration.ofSeconds(1));
         loseNews();
@@ -107,7 +107,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void whatIsGoneAtItsOwnerGoesEverywhere() {
+    void repairRemovesRecordsMissingOnTheOwner() {
         publish(1, FIRST, 80);
         trio.time.advance(Duration.ofSeconds(1));
         loseNews();
@@ -140,7 +140,7 @@ class ServiceRepairTest {
     }
 
     @Test
-    void whatCannotBeRepairedIsStillReportedAfterwards() {
+    void unrepairedDifferenceIsStillReported() {
         publish(1, FIRST, 80);
         trio.time.advance(Duration.ofSeconds(1));
         loseNews();

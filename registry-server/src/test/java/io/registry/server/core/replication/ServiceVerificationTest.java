@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What counts as the same, as older, and as something else. */
+/** Classification of replicas as equal, stale or conflicting. */
 class ServiceVerificationTest {
 
     private static final NodeId N1 = new NodeId("n1");
@@ -26,7 +26,7 @@ class ServiceVerificationTest {
     private static final NodeId N3 = new NodeId("n3");
 
     @Test
-    void ofOneWriteWithTwoContentsTheOwnersCounts() {
+    void ownersContentWinsAtEqualVersions() {
         ServiceVerification found =
                 found(told(N1, entry(N2, 5, 1)), told(N2, entry(N2, 5, 2)), told(N3, entry(N2, 5, 1)));
 
@@ -56,7 +56,7 @@ class ServiceVerificationTest {
     }
 
     @Test
-    void whoHasNotAnsweredLacksNothingButTheWholeIsNotEqual() {
+    void unreachableMemberPreventsEqualityWithoutADifference() {
         MemberResult<ServiceRecords> silent = new MemberResult<>(
                 member(N3), null, new PeerCallException(PeerCallException.Reason.UNREACHED, "no answer"));
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is done now and then goes on after a failure. */
+/** Periodic tasks continue after a failure. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class FailingTimersTest {
 

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which losses are held back; the limits are those of the defaults. */
+/** Which losses trigger mass-loss protection, with the default limits. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class MassLossProtectionTest extends Publishers {
 
@@ -89,7 +89,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatComesFromTwoAddressesIsNotHeld() {
+    void lossFromTwoAddressesIsNotRetained() {
         for (int i = 0; i < 12; i++) {
             registerAt("client" + i, instance("10.0.0." + i % 2, 1_000 + i));
         }
@@ -101,7 +101,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatComesFromThreeAddressesIsHeld() {
+    void lossFromThreeAddressesIsRetained() {
         for (int i = 0; i < 12; i++) {
             registerAt("client" + i, instance("10.0.0." + i % 3, 1_000 + i));
         }
@@ -132,7 +132,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatIsLostWithinTheWindowIsOneLoss() {
+    void lossesWithinTheWindowAddUp() {
         register(10);
         lose(0, 3);
         core.time.advance(WINDOW);
@@ -143,7 +143,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatIsLostSlowlyGoes() {
+    void gradualLossIsNotRetained() {
         register(10);
         lose(0, 3);
         core.time.advance(WINDOW.plus(MILLI));
@@ -156,7 +156,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whoDeregistersIsNotHeld() {
+    void deregisteredInstancesAreNotRetained() {
         register(12);
 
         deregister(0, 12);
@@ -166,7 +166,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatWasDeregisteredMakesALossNoGreater() {
+    void deregistrationsDoNotCountAsLosses() {
         register(20);
         lose(0, 8);
         deregister(8, 14);
@@ -209,7 +209,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatNoClientReclaimsAfterARestartIsLost() {
+    void unreclaimedInstancesCountAsLostAfterARestart() {
         register(10);
         List<SavedRecord<ClientData>> kept = new ArrayList<>();
         Duration lease = DistroConfig.defaults().ownerLease();
@@ -300,7 +300,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatExceedsTheMemoryOfTheNodeGoes() {
+    void lossesBeyondTheNodeLimitAreNotRetained() {
         CoreFixture small =
                 new CoreFixture(DistroConfig.defaults(), new MassLossConfig(true, 50, 10, 3, WINDOW, HOLD, 7));
         List<Receiver> all = new ArrayList<>();
@@ -338,7 +338,7 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
-    void whatAClientThatIsBackPublishesNoLongerIsShownNoLonger() {
+    void returningClientReleasesInstancesItNoLongerPublishes() {
         ClientId client = new ClientId("client");
         Instance first = instance("10.0.0.1", 80);
         Instance second = instance("10.0.0.2", 80);
@@ -373,7 +373,7 @@ class MassLossProtectionTest extends Publishers {
 
     /** So may one that comes from a member of another version. */
     @Test
-    void whatNamesAnAddressTwiceIsLostAndFoundOnce() {
+    void duplicateAddressCountsOnce() {
         ClientId client = new ClientId("client");
         Instance twice = instance("10.0.0.1", 80);
         Instance once = instance("10.0.0.2", 80);

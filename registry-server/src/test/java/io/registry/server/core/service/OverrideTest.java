@@ -49,7 +49,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatIsSetForAnIncarnationOutlivesAShortGap() {
+    void incarnationOverrideSurvivesAShortGap() {
         register(one);
         setByUpdate(7);
         deregister(one);
@@ -63,7 +63,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatIsSetForAnIncarnationDoesNotReachTheNext() {
+    void incarnationOverrideEndsAfterALongGap() {
         List<RegistryEvent> ends = ends();
         register(one);
         setByUpdate(7);
@@ -177,7 +177,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatHasExpiredIsNoLongerShownAndForgotten() {
+    void expiredOverrideIsRemoved() {
         List<RegistryEvent> ends = ends();
         register(one);
         set(ADDRESS, new InstancePatch(7.0, null, null), core.time.wallMillis() + 90_000);
@@ -195,7 +195,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatHasExpiredIsNotShownEvenWhereTheLogCannotForgetIt() {
+    void expiredOverrideStopsApplyingWithoutALeader() {
         register(one);
         long now = core.time.wallMillis();
         set(ADDRESS, new InstancePatch(7.0, null, null), now + 90_000);
@@ -308,7 +308,7 @@ class OverrideTest {
     }
 
     @Test
-    void aChangeOfWhatHasExpiredBeginsFromNothing() {
+    void changingAnExpiredOverrideCreatesANewOne() {
         PersistentStore store = new PersistentStore();
         InstanceOverride expired = new InstanceOverride(7.0, false, Map.of("a", "1"), 10, 20);
         store.apply(new PersistentCommand.PutOverride(orders, INCARNATION, expired));
@@ -320,7 +320,7 @@ class OverrideTest {
     }
 
     @Test
-    void aChangeOfWhatIsSetLeavesItsEndAsItIs() {
+    void changingAnOverrideKeepsItsExpiry() {
         PersistentStore store = new PersistentStore();
         InstanceOverride set = new InstanceOverride(7.0, false, Map.of("a", "1"), 10, 20);
         store.apply(new PersistentCommand.PutOverride(orders, INCARNATION, set));
@@ -331,7 +331,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatIsSetIsListedAndRemoved() {
+    void overridesAreListedAndRemoved() {
         register(one);
         set(INCARNATION, new InstancePatch(7.0, null, null), 0);
         set(ADDRESS, new InstancePatch(null, false, null), 0);
@@ -351,7 +351,7 @@ class OverrideTest {
     }
 
     @Test
-    void whatCannotBeIsRefused() {
+    void invalidOverrideIsRejected() {
         InstancePatch seven = new InstancePatch(7.0, null, null);
         long now = core.time.wallMillis();
 

@@ -11,12 +11,12 @@ import io.registry.server.core.CoreFixture.Receiver;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What happens while a loss is held back, and what ends that. */
+/** Changes during mass-loss protection, and how it ends. */
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class RetainedLossEndTest extends Publishers {
 
     @Test
-    void whatIsHeldGoesWhenTheTimeIsOver() {
+    void retainedInstancesExpire() {
         register(10);
         lose(0, 6);
 
@@ -29,7 +29,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whoDeregistersWhileOthersAreHeldGoesAtOnce() {
+    void deregistrationAppliesAtOnceDuringProtection() {
         register(12);
         lose(0, 8);
 
@@ -39,7 +39,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void anOperatorWhoDeregistersWhatIsHeldIsObeyed() {
+    void operatorCanDeregisterARetainedInstance() {
         register(10);
         lose(0, 6);
 
@@ -50,7 +50,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void aClientThatComesBackToDeregisterIsObeyed() {
+    void reconnectedClientCanDeregisterARetainedInstance() {
         register(10);
         lose(0, 6);
         Receiver back = core.connect("back");
@@ -61,7 +61,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whatWasDeregisteredAfterItsLossIsNotShownAgain() {
+    void instanceDeregisteredAfterItsLossIsNotRetained() {
         register(10);
         lose(0, 5);
         core.operators.instances().deregister(CoreFixture.CALLER, orders, CoreFixture.at("10.0.0.100", 80));
@@ -72,7 +72,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whoComesBackIsNoLongerHeld() {
+    void reregisteredInstanceIsNoLongerRetained() {
         register(10);
         lose(0, 6);
         Receiver back = core.connect("back");
@@ -128,7 +128,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void othersThatComeInTheirPlaceEndAHoldToo() {
+    void replacementInstancesEndProtection() {
         register(10);
         lose(0, 10);
         for (int i = 0; i < 10; i++) {
@@ -162,7 +162,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whatWasLetGoIsNotHeldAgain() {
+    void releasedInstancesAreNotRetainedAgain() {
         register(20);
         lose(0, 11);
         core.time.advance(HOLD);
@@ -191,7 +191,7 @@ class RetainedLossEndTest extends Publishers {
     }
 
     @Test
-    void whatAnOperatorHasSetStaysWithWhatIsHeld() {
+    void retainedInstanceKeepsItsOverride() {
         core.time.advance(DistroConfig.defaults().ownerLease());
         register(10);
         core.operators

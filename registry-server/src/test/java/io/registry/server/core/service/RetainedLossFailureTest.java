@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-/** What becomes of a hold where the guard itself fails. */
+/** A failure inside mass-loss protection. */
 class RetainedLossFailureTest {
 
     private final ManualTime time = new ManualTime();
@@ -36,7 +36,7 @@ class RetainedLossFailureTest {
     private int asksLeft = -1;
 
     @Test
-    void aHoldWhoseEndFailsIsOver() {
+    void protectionEndsEvenIfItsReleaseFails() {
         EventBus events = new EventBus();
         List<Instance> gone = new ArrayList<>();
         events.subscribers(List.of(event -> {

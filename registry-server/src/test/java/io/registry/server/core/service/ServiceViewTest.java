@@ -36,7 +36,7 @@ class ServiceViewTest {
     }
 
     @Test
-    void oneAddressOfTwoPublishersIsShownOnceAndTheNewerWordCounts() {
+    void sharedAddressIsListedOnceAndTheNewerRegistrationWins() {
         register(one, instance("10.0.0.1", 80));
         register(two, weight(instance("10.0.0.1", 80), 7));
 
@@ -77,7 +77,7 @@ class ServiceViewTest {
     }
 
     @Test
-    void whatFiltersKeepIsBoundedByWhatTheServiceHas() {
+    void filterCacheIsBoundedByTheServiceSize() {
         List<Instance> batch = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             batch.add(new Instance("", "10.0.0.1", 80, 1, true, true, true, "c" + i, Map.of("k", "x".repeat(1_000))));
@@ -128,7 +128,7 @@ class ServiceViewTest {
     }
 
     @Test
-    void whatAnOperatorSetsIsLaidOverAndSurvivesARegistration() {
+    void overrideAppliesAndSurvivesReregistration() {
         register(one, instance("10.0.0.1", 80));
         core.operators
                 .instances()

@@ -24,8 +24,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * A name under which a divided cluster has taken both kinds. The other side's word comes past the checks of this node's
- * own callers, by the log or by replication.
+ * A service that got both ephemeral and persistent instances during a partition. The other side's writes arrive by
+ * Raft or Distro and bypass this member's validation.
  */
 class TwoKindsTest {
 
@@ -54,7 +54,7 @@ class TwoKindsTest {
     }
 
     @Test
-    void whatWasHiddenIsShownWhenNoPersistentInstanceIsLeft() {
+    void ephemeralInstancesReappearAfterTheLastPersistentOne() {
         publish(orders);
         persist(orders);
         propose(new PersistentCommand.RemoveInstance(orders, "10.0.0.9", 90));

@@ -168,7 +168,7 @@ class AccessDecisionsTest {
     }
 
     @Test
-    void headerValuesOfACheckAreShownOnlyToThoseWhoMaySetThem() {
+    void checkHeaderValuesNeedWritePermission() {
         for (TestServer server : List.of(required, reporting)) {
             addCheckedService(server);
             String consumer = user(server, "consumer", "*:*:naming/db", "r,register");

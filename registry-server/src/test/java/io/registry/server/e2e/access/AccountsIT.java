@@ -42,7 +42,7 @@ class AccountsIT {
         server.close();
     }
 
-    /** AUT-05, AUT-06, V3U-05: three paths, the parameters in the query, the form or both. */
+    /** Three paths, the parameters in the query, the form or both. */
     @Test
     void aLoginIsAnsweredWithATokenOnAllPaths() {
         for (String path : new String[] {"/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login"}) {
@@ -56,9 +56,8 @@ class AccountsIT {
         }
     }
 
-    /** AUT-02, AUT-07, AUT-08, AUT-09, V3U-08, V3U-09. */
     @Test
-    void s12ABadLoginHasOneAnswer() {
+    void aBadLoginHasOneAnswer() {
         for (String user : new String[] {"nacos", "nobody"}) {
             for (String path : new String[] {"/v1/auth/users/login", "/v3/auth/user/login"}) {
                 HttpResponse<String> answer = call("POST", path + "?username=" + user, "password=wrong", null);
@@ -72,7 +71,6 @@ class AccountsIT {
         assertThat(none.body()).isEqualTo("Parameter 'password' is missing");
     }
 
-    /** AUT-04, V3U-04. */
     @Test
     void thereIsAnAdministratorAlready() {
         assertThat(call("POST", "/v1/auth/users/admin", "password=x", null).body())
@@ -81,7 +79,6 @@ class AccountsIT {
                 .isEqualTo("{\"code\":409,\"message\":\"have admin user cannot use it.\",\"data\":null}");
     }
 
-    /** USR-02 to USR-30, in their order as far as they need one another. */
     @Test
     void usersRolesAndPermissionsOfTheFirstVersion() {
         String users = "/v1/auth/users";
@@ -136,7 +133,6 @@ class AccountsIT {
         assertRefused(call("PUT", users, "username=alice&newPassword=x", again), "user not found!");
     }
 
-    /** V3U-20 to V3U-39. */
     @Test
     void usersRolesAndPermissionsOfTheThirdVersion() {
         assertThat(call("POST", "/v3/auth/user", "username=bob&password=Bob-1", admin)
@@ -167,7 +163,7 @@ class AccountsIT {
     }
 
     @Test
-    void s15ATokenEndsWithThePasswordAndWithTheUser() {
+    void aTokenEndsWithThePasswordAndWithTheUser() {
         assertThat(call("POST", "/v3/auth/user", "username=eve&password=First-1", admin)
                         .statusCode())
                 .isEqualTo(200);
@@ -190,9 +186,8 @@ class AccountsIT {
                 .isEqualTo(403);
     }
 
-    /** AUT-15, AUT-16 and what else a token may be that is none. */
     @Test
-    void whatIsNoTokenIsRefusedWithTheReason() {
+    void invalidTokenIsRejectedWithTheReason() {
         String[] parts = admin.split("\\.", -1);
         String payload = text("{\"sub\":\"nacos\",\"exp\":99999999999,\"ver\":\"0000000000000000\"}");
         assertRefused(users("garbage"), "token invalid!");
@@ -218,7 +213,7 @@ class AccountsIT {
     }
 
     @Test
-    void whoFailsTooOftenHasToWaitAndWhoIsKnownDoesNot() {
+    void failedLoginsAreRateLimitedButAKnownUserIsNot() {
         int status = 403;
         for (int i = 0; i < 30 && status == 403; i++) {
             status = call("POST", "/v1/auth/login", "username=mallory&password=" + i, null)
@@ -270,7 +265,7 @@ class AccountsIT {
 
     /** A new password for who has lost the old one; a second start with the same setting leaves its tokens as they are. */
     @Test
-    void theAdministratorIsGivenAnotherPasswordWhereTheSettingsSaySo() {
+    void settingsCanResetTheAdministratorPassword() {
         String next = "--registry.access.admin-password=another-pass-2";
         try (TestServer lost =
                 TestServer.start("--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD)) {

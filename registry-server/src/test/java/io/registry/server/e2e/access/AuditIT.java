@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the flight recorder of a real server has, asked over HTTP. */
+/** The audit log of a real server, queried over HTTP. */
 class AuditIT {
 
     private static final String PATH = "/v3/admin/core/ops/flight";
@@ -43,7 +43,7 @@ class AuditIT {
     }
 
     @Test
-    void aKilledServerStillKnowsWhoDidWhat() {
+    void auditLogSurvivesAKill() {
         try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register("flown", "10.0.0.1", 80));
             ok("InstanceResponse", client.register("flown", NamingClient.instance("10.0.0.1", 80, "weight", 2.0)));
@@ -129,7 +129,7 @@ class AuditIT {
     }
 
     @Test
-    void whatOperatorsDoIsRecordedWithWhatTheySent() {
+    void operatorCallsAreRecordedWithTheirParameters() {
         http.send("POST", "/v3/admin/ns/service", "serviceName", "operated");
         http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 12_000);
         http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 10_000);
@@ -182,7 +182,7 @@ class AuditIT {
     }
 
     @Test
-    void whoIsRefusedIsRecordedAndNoPasswordIs() {
+    void denialsAreRecordedWithoutPasswords() {
         for (int i = 0; i < 3; i++) {
             http.exchange("POST", "/v1/auth/login", "username", "mallory", "password", "guess-" + i);
         }
@@ -199,7 +199,7 @@ class AuditIT {
 
     /** A password is guessed with any call that takes one, not only with the login. */
     @Test
-    void whoGuessesWithAnotherCallIsRecordedByTheNameThatWasGiven() {
+    void failedBasicAuthIsRecordedUnderTheGivenUser() {
         String guess = Base64.getEncoder().encodeToString("eve:guess".getBytes(StandardCharsets.UTF_8));
         for (String path : List.of("/v1/ns/operator/switches", "/v3/auth/user/list")) {
             int status = http.anonymous(
@@ -214,7 +214,7 @@ class AuditIT {
     }
 
     @Test
-    void whatAnybodyMayAskIsNoOperatorsDoing() {
+    void publicRoutesAreNotAuditedAsOperatorCalls() {
         String asked = "serviceName=forged&ip=10.0.0.1&port=1&namespaceDesc=" + "x".repeat(200);
         for (String path : List.of("/v3/auth/user/admin", "/v1/auth/users/admin")) {
             HttpRequest.Builder request = HttpRequest.newBuilder(server.url(path))
@@ -274,7 +274,7 @@ class AuditIT {
         "fromMillis, soon",
         "toMillis, 99999999999999999999"
     })
-    void aQueryThatCannotBeIsRefused(String name, String value) {
+    void invalidQueryIsRejected(String name, String value) {
         assertThat(http.exchange("GET", PATH, name, value))
                 .satisfies(answer -> assertThat(answer.statusCode()).isEqualTo(400))
                 .satisfies(answer -> assertThat(answer.body()).contains(name, value));

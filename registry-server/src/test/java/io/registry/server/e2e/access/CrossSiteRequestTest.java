@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What pages can do through the browser of a user who reaches a node, where clients need no login. */
+/** Cross-site requests and DNS rebinding against a node whose clients need no login. */
 @ExtendWith(SharedServer.class)
 class CrossSiteRequestTest {
 
@@ -94,7 +94,7 @@ class CrossSiteRequestTest {
                 "Host: evil.example\r\nAccept-Language:",
                 "Host: 10.0.0.1:8848\r\nX-Forwarded-Host: evil.example\r\nAccept-Language: en",
             })
-    void aPageWhoseNameLeadsHereSeesNothingEither(String headers) throws IOException {
+    void foreignHostHeaderIsRejectedExceptOnProbes(String headers) throws IOException {
         assertThat(send(LIST, headers))
                 .startsWith("HTTP/1.1 403")
                 .contains("Host: evil.example", "registry.access.hosts");

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A node without access control: items A07 and A08. */
+/** Logins and tokens on a node without access control. */
 @ExtendWith(SharedServer.class)
 class OpenAccessTest {
 
@@ -28,7 +28,7 @@ class OpenAccessTest {
     }
 
     @Test
-    void a07ALoginThatFailsIsNo200() {
+    void failedLoginDoesNotReturn200() {
         HttpResponse<String> answer = http.post("/v1/auth/users/login?username=u", "password=wrong&");
 
         assertThat(answer.statusCode()).isEqualTo(403);
@@ -36,7 +36,7 @@ class OpenAccessTest {
     }
 
     @Test
-    void a08AnyTokenIsAsGoodAsNone() {
+    void tokensAreIgnored() {
         String service = Unique.name("svc");
         try (NamingClient client = NamingClient.on(server.port())) {
             String body =

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What servers of this protocol have been attacked by, by the numbers of the list of such attacks. */
+/** Known attacks on servers of this protocol. */
 class SecurityTest {
 
     private static final String LIST = "/v1/ns/instance/list?serviceName=orders";
@@ -51,7 +51,7 @@ class SecurityTest {
     }
 
     @Test
-    void s01AndS05OnlyLoginHeadersIdentifyTheCaller() {
+    void onlyLoginHeadersIdentifyTheCaller() {
         for (Map.Entry<String, String> header : Map.of(
                         "User-Agent", "Nacos-Server",
                         "serverIdentity", "security",
@@ -66,7 +66,7 @@ class SecurityTest {
     }
 
     @Test
-    void s02WhoCallsItselfAServerIsServedAsAnybody() {
+    void serverUserAgentGrantsNoPrivilege() {
         overriddenStatus("DOWN");
         try {
             HttpResponse<String> list =
@@ -87,7 +87,7 @@ class SecurityTest {
     }
 
     @Test
-    void s03ThereIsNothingThatRunsStatements() {
+    void thereIsNothingThatRunsStatements() {
         for (String path : List.of(
                 "/v1/cs/ops/derby?sql=select%201",
                 "/v1/cs/ops/data/removal", "/v3/admin/cs/ops/derby?sql=select%201")) {
@@ -96,7 +96,7 @@ class SecurityTest {
     }
 
     @Test
-    void s06TheFirstAdministratorExistsAndNoUserHasTheWellKnownPassword() {
+    void theFirstAdministratorExistsAndNoUserHasTheWellKnownPassword() {
         assertThat(post("/v1/auth/users/admin?password=mine-mine").body())
                 .isEqualTo("{\"code\":409,\"message\":null,\"data\":\"have admin user cannot use it\"}");
         // 429 where another test has tried too many.
@@ -124,7 +124,7 @@ class SecurityTest {
                 "/actuator/env",
                 "/actuator/heapdump",
             })
-    void s10WhatShowsMoreThanWhetherTheNodeLivesIsClosed(String path) {
+    void diagnosticEndpointsAreClosedToAnonymousCallers(String path) {
         assertThat(get(path, "x", "y").statusCode()).isIn(403, 404);
     }
 
@@ -138,12 +138,12 @@ class SecurityTest {
                 "/actuator/health/liveness",
                 "/actuator/health/readiness",
             })
-    void s10WhatProbesAskIsOpen(String path) {
+    void probeEndpointsNeedNoLogin(String path) {
         assertThat(get(path, "x", "y").statusCode()).isEqualTo(200);
     }
 
     @Test
-    void s11NoCallShowsAHash() {
+    void noCallShowsAHash() {
         for (String path : List.of("/v1/auth/users?pageNo=1&pageSize=10", USERS + "?pageNo=1&pageSize=10")) {
             HttpResponse<String> users = asAdministrator(path);
 
@@ -152,7 +152,7 @@ class SecurityTest {
     }
 
     @Test
-    void s13WhatIsSecretIsInNoLine() {
+    void passwordsAndTokensAreNotLogged() {
         String token = post("/v1/auth/login?username=nacos&password=" + password())
                 .headers()
                 .firstValue("Authorization")
@@ -168,7 +168,7 @@ class SecurityTest {
     }
 
     @Test
-    void s14TheNameAndPasswordOfANewUserAreNoLogin() {
+    void theNameAndPasswordOfANewUserAreNoLogin() {
         HttpResponse<String> answer = post("/v1/auth/users?username=nacos&password=" + password());
 
         assertRefused(answer, "user not found!");
@@ -176,7 +176,7 @@ class SecurityTest {
 
     /** As an expression it would take longer than anybody waits. */
     @Test
-    void s16WhatIsSearchedForIsNoExpression() {
+    void searchTermIsNotARegularExpression() {
         assertThat(post("/v1/ns/service?serviceName=" + "a".repeat(40) + "!").statusCode())
                 .isEqualTo(403);
         AdminHttp http = new AdminHttp(server);
@@ -212,14 +212,14 @@ class SecurityTest {
                 "/actuator/prometheus/",
                 "/actuator/%70rometheus",
             })
-    void s17NoFormOfAPathBypassesAuthorization(String path) throws IOException {
+    void noFormOfAPathBypassesAuthorization(String path) throws IOException {
         String answer = raw("GET /nacos" + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
 
         assertThat(answer).startsWith("HTTP/1.1 40").doesNotContain("pageItems").doesNotContain("registry_services");
     }
 
     @Test
-    void s19ThePasswordOfACheckerIsNotKept() {
+    void thePasswordOfACheckerIsNotKept() {
         AdminHttp http = new AdminHttp(server);
         http.send("POST", "/v1/ns/service", "serviceName", "s19");
         HttpResponse<String> set = http.exchange(
@@ -245,7 +245,7 @@ class SecurityTest {
 
     /** Whatever address a caller names: pushes go to the one that it calls from. */
     @Test
-    void s20NoClientGetsPushesThatItDidNotRequest() throws IOException {
+    void noClientGetsPushesThatItDidNotRequest() throws IOException {
         try (DatagramSocket victim = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
             victim.setSoTimeout(1_500);
             new AdminHttp(server).send("POST", "/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80);
@@ -261,7 +261,7 @@ class SecurityTest {
     }
 
     @Test
-    void s20NoClientSubscribesWithoutPermission() {
+    void noClientSubscribesWithoutPermission() {
         HttpResponse<String> list = get(LIST + "&udpPort=9999", "User-Agent", "Nacos-Java-Client:v1.4.6");
 
         assertRefused(list, "user not found!");
@@ -279,7 +279,7 @@ class SecurityTest {
                 "/v2/ns/instance/list?serviceName=%00",
                 "/no/such/path",
             })
-    void s21NoAnswerShowsTheInsides(String path) {
+    void errorsRevealNoInternals(String path) {
         HttpResponse<String> answer = asAdministrator(path);
 
         assertThat(answer.statusCode()).isIn(400, 404);
@@ -288,7 +288,7 @@ class SecurityTest {
 
     /** What others have stored comes as data and never as a page. */
     @Test
-    void s22NothingThatIsStoredComesAsAPage() {
+    void nothingThatIsStoredComesAsAPage() {
         AdminHttp http = new AdminHttp(server);
         String script = "<script>alert(1)</script>";
         http.exchange("POST", "/v1/console/namespaces", "customNamespaceId", "s22", "namespaceName", script);
@@ -349,7 +349,7 @@ class SecurityTest {
 
     /** As long as clients need not log in, it is listed who would be refused. */
     @Test
-    void whoWouldBeRefusedIsListed() {
+    void reportModeListsWouldBeDenials() {
         try (TestServer shadow = TestServer.start("--registry.access.clients=report")) {
             AdminHttp http = new AdminHttp(shadow);
             HttpResponse<String> register =

@@ -26,7 +26,7 @@ class TlsClusterIT {
     private Path directory;
 
     @Test
-    void whatIsRegisteredReachesTheOthersOverConnectionsThatAreEncrypted() {
+    void registrationsReplicateOverTls() {
         try (TestCluster cluster = TestCluster.fork(3, options("required"))) {
             assertReachesAll("encrypted", cluster.node(0), cluster.nodes());
 

@@ -139,7 +139,7 @@ class TlsTest {
     }
 
     @Test
-    void whereTlsIsRequiredOthersAreClosedAndClientsShowTheirCertificate() {
+    void requiredTlsRejectsPlaintextAndDemandsClientCertificates() {
         TestCertificates.Pair own = certificates.issue("client");
         TestCertificates.Pair servers = certificates.issue("strict");
         try (TestServer strict = strict("grpc", servers)) {

@@ -12,10 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What operators and consoles call that the recordings do not: the second paths of a call, which answer as the first, and
- * the levels of the log.
- */
+/** Aliases of admin routes, and log levels, which the recordings do not cover. */
 class AliasesAndLogLevelsIT {
 
     private static final String DONE = "{\"code\":0,\"message\":\"success\",\"data\":\"ok\"}";
@@ -153,7 +150,7 @@ class AliasesAndLogLevelsIT {
     }
 
     @Test
-    void aLogThatIsNotOursIsRefusedAndSoIsALevelThatIsNone() {
+    void unknownLoggerOrLevelIsRejected() {
         String text = "Parameter 'logName': com.example.Other (expected: one of http, naming-distro, naming-event,"
                 + " naming-main, naming-push, registry, remote)";
         HttpResponse<String> first =

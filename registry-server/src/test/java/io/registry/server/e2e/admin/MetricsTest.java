@@ -8,11 +8,11 @@ import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells of itself, and that discovery for Prometheus can be switched off. */
+/** A node's metrics, and the switch for Prometheus discovery. */
 class MetricsTest {
 
     @Test
-    void figuresFollowWhatClientsDoAndDiscoveryIsOffWhereItIsSetSo() {
+    void metricsTrackClientsAndPrometheusDiscoveryCanBeDisabled() {
         try (TestServer server = TestServer.start("--registry.prometheus-sd.enabled=false");
                 NamingClient client = NamingClient.on(server.port())) {
             AdminHttp http = new AdminHttp(server);

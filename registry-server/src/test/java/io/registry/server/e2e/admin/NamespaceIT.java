@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the recordings do not show of namespaces: what is refused, and what outlives the server. */
+/** Validation and durability of namespaces, which the recordings do not cover. */
 class NamespaceIT {
 
     private static final String V1 = "/v1/console/namespaces";

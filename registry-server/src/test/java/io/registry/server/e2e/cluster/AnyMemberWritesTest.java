@@ -106,7 +106,7 @@ class AnyMemberWritesTest {
     }
 
     @Test
-    void ofConcurrentCreationsOfANamespaceOneSucceeds() {
+    void onlyOneConcurrentNamespaceCreationSucceeds() {
         ExecutorService callers = Executors.newCachedThreadPool();
         try {
             for (int round = 0; round < ROUNDS; round++) {

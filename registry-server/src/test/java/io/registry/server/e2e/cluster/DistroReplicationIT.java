@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real servers that share what ephemeral clients say. Each test leaves all of them running. */
+/** Three real servers that replicate ephemeral instances. Each test leaves all of them running. */
 class DistroReplicationIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -42,7 +42,7 @@ class DistroReplicationIT {
     }
 
     @Test
-    void eachMemberRecordsWhoHasWrittenAndThroughWhom() {
+    void everyMemberAuditsTheCallerAndTheForwardingMember() {
         AdminHttp first = new AdminHttp(cluster.node(0));
         for (int i = 0; i < MANY; i++) {
             first.send("POST", "/v1/ns/instance", "serviceName", "recorded", "ip", "10.0.0." + i, "port", 80);
@@ -68,7 +68,7 @@ class DistroReplicationIT {
     }
 
     @Test
-    void whatAConnectionRegistersReachesTheSubscribersOfAllMembers() {
+    void registrationReachesSubscribersOnAllMembers() {
         try (NamingService publisher = sdk(0);
                 NamingService there = sdk(1);
                 NamingService elsewhere = sdk(2)) {
@@ -86,7 +86,7 @@ class DistroReplicationIT {
     }
 
     @Test
-    void whoDoesNotAcknowledgeOnAnotherMemberIsNamed() {
+    void missingAckOnAnotherMemberIsReported() {
         try (NamingService provider = sdk(0);
                 NamingService hears = sdk(2);
                 SdkConnection deaf = SdkConnection.register(cluster.node(1).port())) {
@@ -195,7 +195,7 @@ class DistroReplicationIT {
 
     @Test
     @Tag("long")
-    void whatDiedWithAMemberGoesAfterTheLeaseAndTheMemberComesBackWithWhatLives() {
+    void instancesOfADeadMemberExpireAndItsRestartLoadsLiveOnes() {
         try (NamingService lives = sdk(0);
                 NamingService watches = sdk(1)) {
             lives.registerInstance("lease", "10.0.0.1", 80);
@@ -219,7 +219,7 @@ class DistroReplicationIT {
     }
 
     @Test
-    void whatAnOperatorSetEndsWithTheInstanceWhicheverMemberHadIt() {
+    void overrideEndsWithItsInstanceOnAnyMember() {
         AdminHttp first = new AdminHttp(cluster.node(0));
         AdminHttp second = new AdminHttp(cluster.node(1));
         Object[] instance = {"serviceName", "overridden", "ip", "10.0.0.1", "port", 80};
@@ -247,7 +247,7 @@ class DistroReplicationIT {
     }
 
     @Test
-    void whoDeregistersAndEndsIsHeldNowhereAndWhoIsLostIsHeldEverywhere() {
+    void allMembersRetainLostInstancesButNotDeregisteredOnes() {
         List<SdkConnection> leaving = publishers("leaving");
         List<SdkConnection> broken = publishers("broken");
 

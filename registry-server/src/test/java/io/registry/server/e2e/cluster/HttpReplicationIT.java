@@ -40,7 +40,7 @@ class HttpReplicationIT {
     }
 
     @Test
-    void whatIsRegisteredOnAnyMemberIsSeenOnAll() {
+    void registrationOnAnyMemberReplicatesToAll() {
         for (int port = 1; port <= 6; port++) {
             assertThat(instance(cluster.node(port % 3), "POST", "shared", port)).isEqualTo("ok");
         }
@@ -54,7 +54,7 @@ class HttpReplicationIT {
     }
 
     @Test
-    void onlyTheHttpPortIsOpenForIt() throws Exception {
+    void replicationUsesOnlyTheHttpPort() throws Exception {
         for (TestServer node : cluster.nodes()) {
             assertThatThrownBy(() -> connect(node.port() + 1_001)).isInstanceOf(ConnectException.class);
             HttpResponse<String> answer = HttpClient.newHttpClient()

@@ -93,7 +93,7 @@ class LostMajorityIT {
     }
 
     @Test
-    void whatIsNoMembersDirectoryIsRefused(@TempDir Path empty) throws IOException, InterruptedException {
+    void directoryWithoutARaftLogIsRejected(@TempDir Path empty) throws IOException, InterruptedException {
         assertThat(force().status()).isEqualTo(2);
         Run run = force("--yes", empty.toString());
 

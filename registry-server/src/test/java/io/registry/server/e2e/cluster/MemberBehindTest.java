@@ -25,7 +25,7 @@ class MemberBehindTest {
     private static final String ENTRY = "/v1/cs/configs?dataId=d&group=g";
 
     @Test
-    void itSaysSoSendsItsClientsAwayAndHeals() throws IOException {
+    void laggingMemberReportsItRedirectsClientsAndRecovers() throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--registry.raft.disk-reserve=1MB")) {
             TestServer member = cluster.node(2);
             AdminHttp behind = new AdminHttp(member);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three real servers that keep one log. Each test leaves all of them running. */
+/** Three real servers with one Raft log. Each test leaves all of them running. */
 class RaftClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -57,7 +57,7 @@ class RaftClusterIT {
     }
 
     @Test
-    void withoutAMajorityPersistentWritesSaySoAndAllElseGoesOn() {
+    void withoutAMajorityOnlyPersistentWritesFail() {
         TestServer left = cluster.node(0);
         register(left, "majority", 1);
         awaitOnAll("majority", 1);
@@ -114,7 +114,7 @@ class RaftClusterIT {
     }
 
     @Test
-    void aBlankMemberIsTakenInAndCounts() {
+    void wipedMemberRejoinsAndCountsForTheMajority() {
         register(cluster.node(0), "blank", 1);
         cluster.node(1).kill();
         cluster.node(1).deleteData();
@@ -133,7 +133,7 @@ class RaftClusterIT {
 
     @Test
     @Tag("long")
-    void whoLeadsChecksTheInstancesAndAnotherOneWhenItIsGone() throws IOException {
+    void healthChecksFailOverWithTheLeader() throws IOException {
         int port;
         try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             port = open.getLocalPort();
@@ -178,7 +178,7 @@ class RaftClusterIT {
     }
 
     @Test
-    void whoDoesNotKnowTheSecretIsHungUpOn() throws IOException {
+    void raftPortClosesUnauthenticatedConnections() throws IOException {
         int raftPort = cluster.node(0).port() - 1000;
         for (String said : List.of("GET / HTTP/1.1\r\nHost: x\r\n\r\n", "registry-raft-1\n" + "x".repeat(48))) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), raftPort)) {

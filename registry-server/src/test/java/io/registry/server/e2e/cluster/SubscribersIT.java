@@ -14,7 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Who subscribes to a service, whichever member of a real cluster is asked. */
+/** The subscriber list of a service across a real cluster. */
 class SubscribersIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -40,7 +40,7 @@ class SubscribersIT {
     }
 
     @Test
-    void thoseOfAllMembersAreListedAndWhoCouldNotBeAskedIsNamed() {
+    void listCoversAllMembersAndNamesUnreachableOnes() {
         try (TestCluster cluster = TestCluster.fork(3)) {
             subscribe(cluster, 0, "billing");
             subscribe(cluster, 0, "shop");

@@ -197,7 +197,7 @@ class ConfigClusterIT {
     }
 
     @Test
-    void ofManyWhoCreateAnEntryAtOnceOneSucceedsWhicheverMemberTheyAsk() {
+    void onlyOneConcurrentCreationSucceedsAcrossMembers() {
         List<CompletableFuture<Message>> answers = new ArrayList<>();
         List<SdkConnection> clients = new ArrayList<>();
         try {
@@ -235,7 +235,7 @@ class ConfigClusterIT {
             ConfigQueryRequest       | "dataId":"refused"                              | group: missing
             ConfigPublishRequest     | "dataId":{},"group":"G"                         | body of ConfigPublishRequest
             """)
-    void whatCannotBeIsRefusedInTheAnswersOwnTypeAndChangesNothing(String type, String fields, String text) {
+    void invalidRequestFailsInItsResponseTypeAndChangesNothing(String type, String fields, String text) {
         try (SdkConnection client = SdkConnection.register(cluster.node(0).port())) {
             publish(client, "refused", "before", "");
 
@@ -272,7 +272,7 @@ class ConfigClusterIT {
     }
 
     @Test
-    void whatWasAcknowledgedOutlivesAllMembers() {
+    void acknowledgedWriteSurvivesARestartOfAllMembers() {
         http(0).send("POST", "/v1/cs/configs", "dataId", "kept", "group", "G", "content", "for good");
 
         cluster.nodes().forEach(node -> node.kill());

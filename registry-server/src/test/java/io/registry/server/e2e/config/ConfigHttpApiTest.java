@@ -143,7 +143,7 @@ class ConfigHttpApiTest {
     }
 
     @Test
-    void whatTheFirstReleaseTookStillWorks() {
+    void requestsOfTheFirstReleaseStillWork() {
         publish("dataId=a&group=G&content=1");
         String unsignedId = Long.toUnsignedString(Long.parseLong(id("a")) | Long.MIN_VALUE);
 

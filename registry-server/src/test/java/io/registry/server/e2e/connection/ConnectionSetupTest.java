@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transport and connection, the items C01 to C34 that need no server of their own. */
+/** The gRPC transport, and the setup and end of a connection. */
 @ExtendWith(SharedServer.class)
 class ConnectionSetupTest {
 
@@ -44,14 +44,14 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c01TheSdkPortIsTheHttpPortPlusAThousand() {
+    void grpcPortIsHttpPortPlus1000() {
         SdkConnection connection = opened(SdkConnection.openAt("127.0.0.1", port + 1000));
 
         ok("ServerCheckResponse", connection.check());
     }
 
     @Test
-    void c02BothCallsExistWithoutAPackage() {
+    void bothCallsExistWithoutAPackage() {
         SdkConnection connection = opened(SdkConnection.open(port));
         ok("ServerCheckResponse", connection.check());
         connection.setup(SdkConnection.SETUP);
@@ -60,7 +60,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c03AnAnswerIsATypeAndJsonText() {
+    void anAnswerIsATypeAndJsonText() {
         Message answer = opened(SdkConnection.open(port)).check();
 
         assertThat(answer.envelope().type()).isEqualTo("ServerCheckResponse");
@@ -71,7 +71,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c03TheRecordedBytesOfACheckAreUnderstood() {
+    void theRecordedBytesOfACheckAreUnderstood() {
         byte[] recorded = HexFormat.of()
                 .parseHex("121f1a12536572766572436865636b5265717565737442093139322e302e322e32"
                         + "1a2412227b2268656164657273223a7b7d2c226d6f64756c65223a22696e7465726e616c227d");
@@ -80,7 +80,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c04ACheckTellsTheConnectionAndOffersNegotiation() {
+    void aCheckTellsTheConnectionAndOffersNegotiation() {
         Message answer =
                 ok("ServerCheckResponse", opened(SdkConnection.open(port)).check());
 
@@ -92,7 +92,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c05TheConnectionKeepsItsId() {
+    void theConnectionKeepsItsId() {
         SdkConnection connection = opened(SdkConnection.open(port));
 
         assertThat(connection.check().text("connectionId"))
@@ -100,7 +100,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c06EveryTransportHasAnIdOfItsOwn() {
+    void everyTransportHasAnIdOfItsOwn() {
         SdkConnection first = opened(SdkConnection.open(port));
         SdkConnection second = opened(SdkConnection.open(port));
 
@@ -110,12 +110,12 @@ class ConnectionSetupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"not json", "", "null", "[]", "{"})
-    void c07TheBodyOfACheckIsNotRead(String body) {
+    void theBodyOfACheckIsNotRead(String body) {
         ok("ServerCheckResponse", opened(SdkConnection.open(port)).request("ServerCheckRequest", body));
     }
 
     @Test
-    void c08BeforeSetupAHealthCheckIsRefused() {
+    void beforeSetupAHealthCheckIsRefused() {
         Message answer =
                 refused("ErrorResponse", 301, opened(SdkConnection.open(port)).healthCheck());
 
@@ -124,7 +124,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c09BeforeSetupNothingIsRegistered() {
+    void beforeSetupNothingIsRegistered() {
         SdkConnection connection = opened(SdkConnection.open(port));
         NamingClient unregistered = new NamingClient(connection, "public", "G1");
         String service = Unique.name("svc");
@@ -134,7 +134,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c10AnUnknownTypeIsUnknownEvenBeforeSetup() {
+    void anUnknownTypeIsUnknownEvenBeforeSetup() {
         Message answer =
                 refused("ErrorResponse", 302, opened(SdkConnection.open(port)).request("BogusRequest", EMPTY));
 
@@ -142,7 +142,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c11ASetupWithAbilitiesIsAcknowledged() {
+    void aSetupWithAbilitiesIsAcknowledged() {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
         connection.setup(SdkConnection.SETUP);
@@ -160,7 +160,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c12ASetupWithoutAbilitiesIsNotAnswered() {
+    void aSetupWithoutAbilitiesIsNotAnswered() {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
         connection.setup(SdkConnection.SETUP_WITHOUT_ABILITIES);
@@ -172,7 +172,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c13UnknownFieldsOfASetupAreAccepted() {
+    void unknownFieldsOfASetupAreAccepted() {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
         connection.setup("""
@@ -185,7 +185,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c14ASecondSetupIsAcknowledgedAndChangesNothing() {
+    void aSecondSetupIsAcknowledgedAndChangesNothing() {
         NamingClient client = opened(NamingClient.on(port));
         String service = Unique.name("svc");
         client.register(service, "10.0.0.1", 1);
@@ -197,14 +197,14 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c15RightAfterTheAckRequestsAreServed() {
+    void rightAfterTheAckRequestsAreServed() {
         for (int i = 0; i < 50; i++) {
             ok("HealthCheckResponse", opened(SdkConnection.register(port)).healthCheck());
         }
     }
 
     @Test
-    void c16AHealthCheckSucceeds() {
+    void aHealthCheckSucceeds() {
         Message answer =
                 ok("HealthCheckResponse", opened(SdkConnection.register(port)).healthCheck());
 
@@ -214,7 +214,7 @@ class ConnectionSetupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"not json", "", "[]", "17", "\"text\"", "{\"type\":", "{\"a\":1}}"})
-    void c17ABodyThatCannotBeReadIsRefusedAndTheConnectionStays(String body) {
+    void aBodyThatCannotBeReadIsRefusedAndTheConnectionStays(String body) {
         SdkConnection connection = opened(SdkConnection.register(port));
 
         refused("ErrorResponse", 502, connection.request("InstanceRequest", body));
@@ -222,7 +222,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c18ASetupIsNoUnaryRequest() {
+    void aSetupIsNoUnaryRequest() {
         SdkConnection connection = opened(SdkConnection.register(port));
 
         refused("ErrorResponse", 302, connection.request("ConnectionSetupRequest", SdkConnection.SETUP));
@@ -237,7 +237,7 @@ class ConnectionSetupTest {
                 "MemberReportRequest",
                 "ConfigChangeClusterSyncRequest"
             })
-    void c19WhatServersSayToEachOtherIsForbiddenHere(String type) {
+    void serverToServerRequestsAreForbidden(String type) {
         SdkConnection connection = opened(SdkConnection.register(port));
 
         Message answer = refused("ErrorResponse", 502, connection.request(type, EMPTY));
@@ -245,7 +245,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c20UnknownPropertiesAreIgnoredAtEveryLevel() {
+    void unknownPropertiesAreIgnoredAtEveryLevel() {
         NamingClient client = opened(NamingClient.on(port));
         String service = Unique.name("svc");
         String body = "{\"headers\":{\"a\":\"b\"},\"x\":[{}],\"namespace\":\"public\",\"serviceName\":\"" + service
@@ -257,7 +257,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c20UnknownFieldsOfTheEnvelopeAreSkipped() {
+    void unknownFieldsOfTheEnvelopeAreSkipped() {
         SdkConnection connection = opened(SdkConnection.register(port));
         byte[] known =
                 Envelope.of("HealthCheckRequest", Map.of(), "192.0.2.2", EMPTY).encoded();
@@ -271,7 +271,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c26ACutTransportTakesItsInstancesWithIt() {
+    void aCutTransportTakesItsInstancesWithIt() {
         NamingClient observer = opened(NamingClient.on(port));
         NamingClient client = opened(NamingClient.on(port));
         String service = Unique.name("svc");
@@ -284,7 +284,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c27AHalfClosedStreamAndAClosedTransportAreAnEnd() {
+    void aHalfClosedStreamAndAClosedTransportAreAnEnd() {
         NamingClient observer = opened(NamingClient.on(port));
         NamingClient client = opened(NamingClient.on(port));
         String service = Unique.name("svc");
@@ -297,7 +297,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c27TheSubscriptionsOfAnEndedConnectionEndToo() {
+    void theSubscriptionsOfAnEndedConnectionEndToo() {
         NamingClient client = opened(NamingClient.on(port));
         String service = Unique.name("svc");
         client.subscribe(service);
@@ -310,7 +310,7 @@ class ConnectionSetupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "my-laptop.example", "::1", "not an address at all"})
-    void c32TheClientIpOfASetupMayBeAnything(String clientIp) {
+    void theClientIpOfASetupMayBeAnything(String clientIp) {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
         connection.openStream();
@@ -322,7 +322,7 @@ class ConnectionSetupTest {
     }
 
     @Test
-    void c33TwoConnectionsOfOneProcessAreTwoClients() {
+    void twoConnectionsOfOneProcessAreTwoClients() {
         NamingClient first = opened(NamingClient.on(port));
         NamingClient second = opened(NamingClient.on(port));
         String service = Unique.name("svc");
@@ -336,7 +336,7 @@ class ConnectionSetupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"config", "lock", "ai"})
-    void c34ConnectionsForOtherModulesAreAccepted(String module) {
+    void connectionsForOtherModulesAreAccepted(String module) {
         SdkConnection connection = opened(SdkConnection.open(port));
         ok("ServerCheckResponse", connection.check());
         connection.setup("{\"clientVersion\":\"Nacos-Java-Client:v3.2.1\",\"labels\":{\"source\":\"sdk\",\"module\":\""

@@ -85,7 +85,7 @@ class GrpcErrorPrecedenceTest {
     }
 
     @Test
-    void whatNamesLeaveOutHasADefault() {
+    void omittedNamespaceAndGroupGetDefaults() {
         String service = Unique.name("svc");
         String bare = "{\"serviceName\":\"" + service
                 + "\",\"type\":\"registerInstance\",\"instance\":{\"ip\":\"10.0.0.1\",\"port\":1}}";

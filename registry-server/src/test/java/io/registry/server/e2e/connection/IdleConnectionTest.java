@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Silent connections, items C21 to C24: with short times, and once with the real ones. */
+/** Probing of idle connections: with short timeouts, and once with the defaults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedServer.class)
 class IdleConnectionTest {
@@ -46,7 +46,7 @@ class IdleConnectionTest {
     }
 
     @Test
-    void c21ASilentConnectionIsAskedForASign() {
+    void idleConnectionIsProbed() {
         try (SdkConnection connection = SdkConnection.register(server.port())) {
             long start = System.nanoTime();
             Message probe = connection.awaitPush(PROBE);
@@ -58,7 +58,7 @@ class IdleConnectionTest {
     }
 
     @Test
-    void c22AnAnsweredProbeKeepsTheConnection() {
+    void anAnsweredProbeKeepsTheConnection() {
         try (SdkConnection connection = SdkConnection.register(server.port())) {
             Message first = connection.awaitPush(PROBE);
             Message second = connection.awaitPush(PROBE);
@@ -71,7 +71,7 @@ class IdleConnectionTest {
     }
 
     @Test
-    void c23AnUnansweredProbeEndsTheConnectionAndItsInstances() {
+    void anUnansweredProbeEndsTheConnectionAndItsInstances() {
         try (NamingClient observer = NamingClient.on(server.port());
                 NamingClient client = NamingClient.on(server.port())) {
             String service = Unique.name("svc");
@@ -88,7 +88,7 @@ class IdleConnectionTest {
     }
 
     @Test
-    void c24AcksAloneKeepAConnection() {
+    void acksAloneKeepAConnection() {
         try (NamingClient publisher = NamingClient.on(server.port());
                 NamingClient client = NamingClient.on(server.port())) {
             String service = Unique.name("svc");
@@ -106,7 +106,7 @@ class IdleConnectionTest {
     }
 
     @Test
-    void c24RequestsAloneKeepAConnection() {
+    void requestsAloneKeepAConnection() {
         try (SdkConnection connection = SdkConnection.register(server.port())) {
             long end = System.nanoTime() + 2 * PROBE_AFTER.toNanos();
             while (System.nanoTime() < end) {
@@ -119,7 +119,7 @@ class IdleConnectionTest {
 
     @Test
     @Tag("long")
-    void c21ToC24WithTheRealTimes(TestServer shared) {
+    void idleProbingWorksWithTheDefaultTimeouts(TestServer shared) {
         long connecting = System.nanoTime();
 
         try (NamingClient silent = NamingClient.on(shared.port());

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Pings of the transport, with nothing else on it: item C28. */
+/** HTTP/2 pings on an otherwise idle connection. */
 class KeepalivePingTest {
 
     /** Clients ping every six minutes; this is more often than the library allows by itself. */
@@ -17,7 +17,7 @@ class KeepalivePingTest {
 
     @Test
     @Tag("long")
-    void c28PingsAreAnsweredAndNotTakenForAnAttack() {
+    void keepalivePingsDoNotCloseTheConnection() {
         try (TestServer server = TestServer.start("--registry.connection.idle-probe-after=1h");
                 SdkConnection connection = SdkConnection.openPinging(EVERY, server.port())) {
             connection.check();

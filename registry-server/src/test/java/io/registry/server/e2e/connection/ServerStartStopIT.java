@@ -19,13 +19,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a connection sees of the server's own start and stop: items C25 and C29. */
+/** Client connections while the server starts or stops. */
 class ServerStartStopIT {
 
     private static final String RESET = "ConnectResetRequest";
 
     @Test
-    void c25AStoppingMemberTellsItsClientsToMoveUnlessItIsTheLast() {
+    void aStoppingMemberTellsItsClientsToMoveUnlessItIsTheLast() {
         try (TestCluster cluster = TestCluster.start(2);
                 NamingClient first = NamingClient.on(cluster.node(0).port());
                 NamingClient last = NamingClient.on(cluster.node(1).port())) {
@@ -78,7 +78,7 @@ class ServerStartStopIT {
     }
 
     @Test
-    void c29AStartingServerNeverAcceptsInSilence() {
+    void startingServerRejectsCallsInsteadOfHanging() {
         try (TestServer server = TestServer.prepare(Ports.free(), 512, "")) {
             server.launch();
             AtomicInteger refused = new AtomicInteger();

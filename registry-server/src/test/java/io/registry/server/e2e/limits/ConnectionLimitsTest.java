@@ -124,7 +124,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void aTransportMoreThanMayWaitForItsSetupIsClosed() {
+    void connectionBeyondThePendingLimitIsClosed() {
         List<Boolean> served = new ArrayList<>();
         for (int i = 0; i < PENDING_MAX + 1; i++) {
             try {

@@ -53,13 +53,13 @@ class GrpcFuzzIT {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void nothingBreaks(long seed) {
+    void serverSurvivesRandomMessages(long seed) {
         fuzz(Long.getLong("tests.test.seed", seed), 1_500);
     }
 
     @Test
     @Tag("long")
-    void nothingBreaksInLongRuns() {
+    void serverSurvivesRandomMessagesInLongRuns() {
         for (long seed : Seeds.of(100, 20)) {
             // A failure must not depend on the configuration entries of earlier seeds.
             server.kill();

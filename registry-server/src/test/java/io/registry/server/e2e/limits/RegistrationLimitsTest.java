@@ -67,7 +67,7 @@ class RegistrationLimitsTest {
     }
 
     @Test
-    void s23AServiceTooManyIsRefusedOverEveryCallThatWouldMakeOne() {
+    void aServiceTooManyIsRefusedOverEveryCallThatWouldMakeOne() {
         for (String service : List.of("one", "two", "three")) {
             ok("InstanceResponse", client.register(service, "10.0.0.1", 1));
         }
@@ -101,7 +101,7 @@ class RegistrationLimitsTest {
     }
 
     @Test
-    void s23AnInstanceTooManyIsRefusedAndOneInPlaceOfAnotherIsNot() {
+    void anInstanceTooManyIsRefusedAndOneInPlaceOfAnotherIsNot() {
         List<Map<String, Object>> two = List.of(instance("10.0.0.1", 1), instance("10.0.0.2", 1));
         ok("BatchInstanceResponse", client.batch("one", two));
         ok("BatchInstanceResponse", client.batch("two", two));

@@ -85,7 +85,7 @@ class UnfinishedMessagesIT {
     }
 
     @Test
-    void piecesOfAByteCountForMoreThanTheyHold() {
+    void oneByteFramesCountWithTheirOverhead() {
         UnendedCalls client = transport();
         int call = client.begin(LONG, 1, 200_000);
 
@@ -93,7 +93,7 @@ class UnfinishedMessagesIT {
     }
 
     @Test
-    void aMessageThatIsCompleteInACallThatIsNotCountsToo() {
+    void completeMessageOfAnOpenCallCountsAgainstTheLimit() {
         try (SdkConnection client = SdkConnection.register(server.port())) {
             List<CompletableFuture<Message>> calls = new ArrayList<>();
             for (int i = 0; i < 4; i++) {

@@ -64,14 +64,14 @@ class ConcurrentClientsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void everySubscriberEndsWithTheTruth(long seed) throws Exception {
+    void subscribersConverge(long seed) throws Exception {
         run(seed, 50);
     }
 
     @Tag("long")
     @ParameterizedTest
     @MethodSource("manySeeds")
-    void everySubscriberEndsWithTheTruthInLongerRuns(long seed) throws Exception {
+    void subscribersConvergeInLongRuns(long seed) throws Exception {
         run(seed, 300);
     }
 

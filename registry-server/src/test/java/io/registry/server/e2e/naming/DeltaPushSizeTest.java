@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a change of a large service costs those who understand changes, and those who do not. */
+/** The size of pushes of a large service, with and without deltas. */
 @ExtendWith(SharedServer.class)
 class DeltaPushSizeTest {
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fuzzy watch, items F01 to F10. */
+/** Fuzzy watches of services over gRPC. */
 @ExtendWith(SharedServer.class)
 class GrpcFuzzyWatchTest {
 
@@ -47,7 +47,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f01WhatMatchesIsSyncedAndThenFinished() {
+    void initialSyncSendsMatchesThenFinishes() {
         publish("a", "b");
         ok("NamingFuzzyWatchResponse", watch());
 
@@ -67,7 +67,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f02WithoutAMatchThereIsOnlyTheFinish() {
+    void withoutAMatchThereIsOnlyTheFinish() {
         ok("NamingFuzzyWatchResponse", watch());
 
         Message finish = watcher.connection().awaitPush(SYNC);
@@ -76,7 +76,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f03ManyMatchesComeInBatchesAndTheFinishAfterTheAcks() {
+    void manyMatchesComeInBatchesAndTheFinishAfterTheAcks() {
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
             publish("svc" + i);
@@ -107,7 +107,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f04ANewServiceIsNotified() {
+    void aNewServiceIsNotified() {
         watchToTheFinish();
         publish("late");
 
@@ -119,7 +119,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f05TheLastInstanceLeavingIsNotified() {
+    void theLastInstanceLeavingIsNotified() {
         publish("a");
         watchToTheFinish();
         publisher.deregister("a", "10.0.0.1", 1);
@@ -130,7 +130,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f05AServiceThatComesAndGoesAndComesIsNotifiedInThatOrder() {
+    void aServiceThatComesAndGoesAndComesIsNotifiedInThatOrder() {
         watchToTheFinish();
         publish("a");
         assertThat(watcher.connection().awaitPush(CHANGE).text("changedType")).isEqualTo("ADD_SERVICE");
@@ -141,7 +141,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f06AWatchAfterAReconnectGetsTheDifference() {
+    void aWatchAfterAReconnectGetsTheDifference() {
         publish("known", "new");
         ok("NamingFuzzyWatchResponse", watcher.fuzzyWatch(pattern, "WATCH", false, List.of(key("known"), key("gone"))));
 
@@ -158,7 +158,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f06AWatchThatKnowsEverythingIsPushedNothing() {
+    void aWatchThatKnowsEverythingIsPushedNothing() {
         publish("known");
         ok("NamingFuzzyWatchResponse", watcher.fuzzyWatch(pattern, "WATCH", false, List.of(key("known"))));
 
@@ -167,7 +167,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f07ACancelledWatchIsPushedNothing() {
+    void aCancelledWatchIsPushedNothing() {
         watchToTheFinish();
         ok("NamingFuzzyWatchResponse", watcher.fuzzyWatch(pattern, "CANCEL_WATCH", false, List.of(key("a"))));
         publish("late");
@@ -194,7 +194,7 @@ class GrpcFuzzyWatchTest {
 
     @Test
     @Tag("long")
-    void f08TheAckOfTheChangeTypeCountsForASync() {
+    void theAckOfTheChangeTypeCountsForASync() {
         publish("a");
         // That is the type that this client acknowledges every fuzzy push with: a finish proves that it counted.
         watchToTheFinish();
@@ -220,7 +220,7 @@ class GrpcFuzzyWatchTest {
         ".*, abc, false",
         ".*, .dot, true",
     })
-    void f09PatternsMatchLiterally(String servicePattern, String name, boolean matches) {
+    void patternsMatchLiterally(String servicePattern, String name, boolean matches) {
         publish(name);
         watcher.fuzzyWatch("public>>" + group + ">>" + servicePattern, "WATCH", true, List.of());
         Message first = watcher.connection().awaitPush(SYNC);
@@ -230,7 +230,7 @@ class GrpcFuzzyWatchTest {
 
     @ParameterizedTest
     @CsvSource({"true, *", "true, prefix", "true, suffix", "false, other"})
-    void f09GroupsMatchLikeServices(boolean matches, String how) {
+    void groupsMatchLikeServices(boolean matches, String how) {
         String groupPattern = switch (how) {
             case "*" -> "*";
             case "prefix" -> group.substring(0, group.length() - 1) + "*";
@@ -246,7 +246,7 @@ class GrpcFuzzyWatchTest {
     }
 
     @Test
-    void f10AnUnknownWatchTypeIsRefused() {
+    void anUnknownWatchTypeIsRefused() {
         Message answer = watcher.fuzzyWatch(pattern, "PEEK", true, List.of());
 
         assertThat(answer.errorCode()).as(answer.toString()).isEqualTo(400);

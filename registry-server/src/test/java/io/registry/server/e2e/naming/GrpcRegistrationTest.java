@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Registration, items R01 to R30. */
+/** Registration and deregistration over gRPC. */
 @ExtendWith(SharedServer.class)
 class GrpcRegistrationTest {
 
@@ -51,7 +51,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r01RegisterEchoesTheOperation() {
+    void registerEchoesTheOperation() {
         Message answer = ok("InstanceResponse", client.register(service, "10.0.0.1", 80));
 
         assertThat(answer.text("type")).isEqualTo("registerInstance");
@@ -59,7 +59,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r02RegisteringTwiceLeavesOneInstance() {
+    void registeringTwiceLeavesOneInstance() {
         client.register(service, "10.0.0.1", 80);
         ok("InstanceResponse", client.register(service, "10.0.0.1", 80));
 
@@ -67,7 +67,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r03AnotherAddressReplacesTheFirst() {
+    void anotherAddressReplacesTheFirst() {
         client.register(service, "10.0.0.1", 80);
         ok("InstanceResponse", client.register(service, "10.0.0.2", 81));
 
@@ -75,7 +75,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r04AChangedWeightReplacesAndIsPushed() {
+    void aChangedWeightReplacesAndIsPushed() {
         client.register(service, "10.0.0.1", 80);
         observer.subscribe(service);
         ok("InstanceResponse", client.register(service, instance("10.0.0.1", 80, "weight", 2.5)));
@@ -89,7 +89,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r05OneConnectionPublishesManyServices() {
+    void oneConnectionPublishesManyServices() {
         String other = Unique.name("svc");
         client.register(service, "10.0.0.1", 80);
         client.register(other, "10.0.0.1", 80);
@@ -99,7 +99,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r06DeregistrationDoesNotLookAtTheAddress() {
+    void deregistrationDoesNotLookAtTheAddress() {
         client.register(service, "10.0.0.1", 80);
         Message answer = ok("InstanceResponse", client.deregister(service, "10.9.9.9", 9));
 
@@ -108,7 +108,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r07DeregisteringNothingSucceeds() {
+    void deregisteringNothingSucceeds() {
         observer.register(service, "10.0.0.1", 80);
         ok("InstanceResponse", client.deregister(service, "10.0.0.1", 80));
 
@@ -116,12 +116,12 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r08DeregisteringFromAnUnknownServiceSucceeds() {
+    void deregisteringFromAnUnknownServiceSucceeds() {
         ok("InstanceResponse", client.deregister(Unique.name("unknown"), "10.0.0.1", 80));
     }
 
     @Test
-    void r09ABatchIsRegisteredWhole() {
+    void aBatchIsRegisteredWhole() {
         Message answer = ok("BatchInstanceResponse", twoAsBatch());
 
         assertThat(answer.text("type")).isEqualTo("batchRegisterInstance");
@@ -129,7 +129,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r10ABatchReplacesTheBatchBefore() {
+    void aBatchReplacesTheBatchBefore() {
         twoAsBatch();
         ok("BatchInstanceResponse", client.batch(service, List.of(instance("10.0.1.2", 2))));
 
@@ -137,7 +137,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r11AnEmptyBatchLeavesNothing() {
+    void anEmptyBatchLeavesNothing() {
         twoAsBatch();
         ok("BatchInstanceResponse", client.batch(service, List.of()));
 
@@ -145,7 +145,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r12ASingleRegistrationReplacesTheBatch() {
+    void aSingleRegistrationReplacesTheBatch() {
         twoAsBatch();
         ok("InstanceResponse", client.register(service, "10.0.1.9", 9));
 
@@ -153,7 +153,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r13ASingleDeregistrationTakesTheOneThatItNamesOutOfTheBatch() {
+    void aSingleDeregistrationTakesTheOneThatItNamesOutOfTheBatch() {
         twoAsBatch();
         ok("InstanceResponse", client.deregister(service, "10.0.1.1", 1));
         assertThat(addresses()).containsExactly("10.0.1.2:2");
@@ -173,7 +173,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r14WhatTheRequestLeavesOutIsFilledIn() {
+    void omittedInstanceFieldsAreFilledIn() {
         client.register(service, "10.0.0.1", 80);
 
         JsonNode host = onlyHost();
@@ -183,7 +183,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r15TheSnowflakeGeneratorMakesANumber() {
+    void theSnowflakeGeneratorMakesANumber() {
         client.register(
                 service, instance("10.0.0.1", 80, "metadata", Map.of("preserved.instance.id.generator", "snowflake")));
 
@@ -194,14 +194,14 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r16TheApplicationsOwnIdIsKept() {
+    void theApplicationsOwnIdIsKept() {
         client.register(service, instance("10.0.0.1", 80, "instanceId", "mine"));
 
         assertThat(onlyHost().required("instanceId").asString()).isEqualTo("mine");
     }
 
     @Test
-    void r17ADisabledInstanceIsNowhereToBeSeen() {
+    void aDisabledInstanceIsNowhereToBeSeen() {
         observer.subscribe(service);
         client.register(service, "10.0.0.1", 80);
         observer.awaitNotify(service, "10.0.0.1:80");
@@ -213,7 +213,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r18WeightZeroAndUnhealthyAreShownAsTheyAre() {
+    void weightZeroAndUnhealthyAreShownAsTheyAre() {
         client.batch(
                 service, List.of(instance("10.0.0.1", 80, "weight", 0), instance("10.0.0.2", 80, "healthy", false)));
 
@@ -224,7 +224,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r19DefaultsOfABareInstance() {
+    void defaultsOfABareInstance() {
         ok("InstanceResponse", client.register(service, Map.of("ip", "10.0.0.1", "port", 80)));
 
         JsonNode host = onlyHost();
@@ -237,7 +237,7 @@ class GrpcRegistrationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {70_000, 65_536, -1, Integer.MAX_VALUE})
-    void r20APortOutOfRangeIsRefused(int wrong) {
+    void aPortOutOfRangeIsRefused(int wrong) {
         Message answer = refused("InstanceResponse", 400, client.register(service, "10.0.0.1", wrong));
 
         assertThat(answer.text("message"))
@@ -246,14 +246,14 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r21AServiceNameWithABlankIsRefused() {
+    void aServiceNameWithABlankIsRefused() {
         Message answer = refused("InstanceResponse", 400, client.register("a b", "10.0.0.1", 80));
 
         assertThat(answer.text("message")).contains("serviceName");
     }
 
     @Test
-    void r22AnUnknownOperationIsRefused() {
+    void anUnknownOperationIsRefused() {
         Message answer = client.send("InstanceRequest", service, "type", "bogus", "instance", instance("10.0.0.1", 80));
 
         assertThat(answer.errorCode()).as(answer.toString()).isEqualTo(400);
@@ -263,7 +263,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r23AMissingInstanceIsRefusedAndTheConnectionStays() {
+    void aMissingInstanceIsRefusedAndTheConnectionStays() {
         Message answer = client.send("InstanceRequest", service, "type", "registerInstance");
 
         assertThat(answer.errorCode()).as(answer.toString()).isEqualTo(400);
@@ -272,7 +272,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r24APersistentInstanceSurvivesItsConnection() {
+    void aPersistentInstanceSurvivesItsConnection() {
         NamingClient passing = NamingClient.on(port);
         Message answer = ok("InstanceResponse", passing.persistent("registerInstance", service, "10.0.2.1", 9000));
         passing.close();
@@ -287,7 +287,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r25APersistentInstanceCanBeDeregisteredByAnybody() {
+    void aPersistentInstanceCanBeDeregisteredByAnybody() {
         client.persistent("registerInstance", service, "10.0.2.1", 9000);
         Message answer = ok("InstanceResponse", observer.persistent("deregisterInstance", service, "10.0.2.1", 9000));
 
@@ -296,7 +296,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r26AnEphemeralServiceTakesNoPersistentInstance() {
+    void anEphemeralServiceTakesNoPersistentInstance() {
         client.register(service, "10.0.0.1", 80);
         Message answer = client.persistent("registerInstance", service, "10.0.2.1", 9000);
 
@@ -306,7 +306,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r26APersistentServiceTakesNoEphemeralInstance() {
+    void aPersistentServiceTakesNoEphemeralInstance() {
         client.persistent("registerInstance", service, "10.0.2.1", 9000);
         Message answer = client.register(service, "10.0.0.1", 80);
 
@@ -317,7 +317,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r27MetadataComesBackAsItWas() {
+    void metadataComesBackAsItWas() {
         Map<String, String> metadata = new LinkedHashMap<>();
         for (int i = 0; i < 199; i++) {
             metadata.put("k" + i, "");
@@ -334,7 +334,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r28EqualInstancesOfTwoConnectionsAreOneEntry() {
+    void equalInstancesOfTwoConnectionsAreOneEntry() {
         client.register(service, "10.0.0.1", 80);
         observer.register(service, "10.0.0.1", 80);
 
@@ -342,7 +342,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r29TheEntryStaysWhenOneOfTwoConnectionsEnds() {
+    void theEntryStaysWhenOneOfTwoConnectionsEnds() {
         NamingClient second = NamingClient.on(port);
         second.register(service, "10.0.0.1", 80);
         String marker = Unique.name("svc");
@@ -356,7 +356,7 @@ class GrpcRegistrationTest {
     }
 
     @Test
-    void r30TheSameRequestTwiceInParallelSucceedsTwice() {
+    void theSameRequestTwiceInParallelSucceedsTwice() {
         SdkConnection connection = client.connection();
         String body = client.body(service, "type", "registerInstance", "instance", instance("10.0.0.1", 80));
         CompletableFuture<Message> first = connection.requestAsync("InstanceRequest", body);

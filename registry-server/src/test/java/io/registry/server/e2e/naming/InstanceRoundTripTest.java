@@ -130,13 +130,13 @@ class InstanceRoundTripTest {
             Map<String, String> metadata) {}
 
     @Test
-    void whatIsAcceptedComesBackAndWhatIsRefusedChangesNothing() {
+    void randomTextsRoundTripOrAreRejectedWithoutEffect() {
         run(Long.getLong("tests.texts.seed", 1), 6);
     }
 
     @Test
     @Tag("long")
-    void soItIsWithManyMoreTexts() {
+    void randomTextsRoundTripOrAreRejectedForMoreSeeds() {
         run(Long.getLong("tests.texts.seed", 1_000), Integer.getInteger("tests.texts.seeds", 500));
     }
 

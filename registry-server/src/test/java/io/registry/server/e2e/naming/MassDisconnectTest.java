@@ -37,7 +37,7 @@ class MassDisconnectTest {
     }
 
     @Test
-    void whatIsLostAtOnceIsShownUntilItsTimeIsOver() {
+    void massLossStaysListedUntilProtectionExpires() {
         List<SdkConnection> publishers = publish("lost");
         try (NamingClient consumer = NamingClient.on(server.port())) {
             assertThat(ok("SubscribeServiceResponse", consumer.subscribe("lost"))
@@ -65,7 +65,7 @@ class MassDisconnectTest {
     }
 
     @Test
-    void figuresAndTheLogShowALossAndAnOperatorLetsItGo() {
+    void massLossShowsInMetricsAndLogAndCanBeReleased() {
         publish("let-go").forEach(SdkConnection::close);
         Await.until("the loss is held", SOON, () -> holds("let-go").contains("\"held\":" + MANY));
         // The other test may hold as many at the same time.

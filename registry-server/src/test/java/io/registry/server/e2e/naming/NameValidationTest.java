@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Names and addresses that are none, or hard to tell from separators, on every path they can come by. */
+/** Invalid names and addresses, and those that contain separators, over every protocol. */
 @ExtendWith(SharedServer.class)
 class NameValidationTest {
 
@@ -42,7 +42,7 @@ class NameValidationTest {
     }
 
     @Test
-    void whatIsNoAddressIsRefusedOnEveryPathAndCanBeDeregistered() {
+    void invalidAddressIsRejectedOnEveryPathButCanBeDeregistered() {
         for (String ip : List.of(
                 "http://127.0.0.1",
                 "127.0.0.1:80",
@@ -100,7 +100,7 @@ class NameValidationTest {
     }
 
     @Test
-    void aNameOfBlanksIsNone() {
+    void blankServiceNameIsRejected() {
         protocols
                 .ephemeral()
                 .forEach((name, protocol) -> assertThat(protocol.register(registration("\u2003", "10.0.0.2")))
@@ -112,7 +112,7 @@ class NameValidationTest {
     }
 
     @Test
-    void aNameMayHoldWhatStandsBehindANamespace() {
+    void serviceNameMayContainTheNamespaceSeparator() {
         String service = Unique.name("a##b");
         client.register(service, "10.0.0.1", 80);
 
@@ -123,7 +123,7 @@ class NameValidationTest {
     }
 
     @Test
-    void aFilterOfBlanksIsNone() {
+    void blankClusterFilterMatchesAll() {
         String service = Unique.name("blank");
         client.register(service, "10.0.0.1", 80);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What operators set about instances is theirs: it has a scope and an end, and outlives the server. */
+/** Scope, expiry and durability of operators' overrides. */
 class OverrideIT {
 
     private static final String PATH = "/v3/admin/ns/override";
@@ -37,7 +37,7 @@ class OverrideIT {
     }
 
     @Test
-    void whatIsSetOutlivesAKilledServerAndTheInstancesItIsNotAbout() {
+    void overridesSurviveAKillAndEndByTheirScope() {
         register("kept", false);
         register("passing", true);
         update("kept", 5);
@@ -142,7 +142,7 @@ class OverrideIT {
             scope=service&weight=1&expiresAtMillis=9&expiresAfterSeconds=9 | 400 | Parameter 'expiresAfterSeconds': 9 (expected: not beside expiresAtMillis)
             scope=incarnation&ip=10.9.9.9&port=1&weight=1         | 404 | instance 10.9.9.9:1:DEFAULT of DEFAULT_GROUP@@bad is not there (expected: one that is, or scope=address)
             """)
-    void whatCannotBeIsRefusedWithValueAndRule(String parameters, int status, String text) {
+    void invalidOverrideIsRejectedWithValueAndRule(String parameters, int status, String text) {
         HttpResponse<String> answer = http.exchange("PUT", PATH + "?serviceName=bad&" + parameters);
 
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** What a protection threshold makes of a service with few healthy instances: items S17 to S19. */
+/** The protection threshold of a service with few healthy instances. */
 @ExtendWith(SharedServer.class)
 class ProtectionThresholdTest {
 
@@ -41,7 +41,7 @@ class ProtectionThresholdTest {
     }
 
     @Test
-    void s17BelowTheThresholdAllAreShownHealthy() {
+    void belowTheThresholdAllAreShownHealthy() {
         withThreshold("0.5");
         Message answer = client.query(service);
 
@@ -51,7 +51,7 @@ class ProtectionThresholdTest {
     }
 
     @Test
-    void s18HealthyOnlyNeverReachesTheThreshold() {
+    void healthyOnlyNeverReachesTheThreshold() {
         withThreshold("0.5");
         Message answer = client.query(service, "", true);
 
@@ -60,7 +60,7 @@ class ProtectionThresholdTest {
     }
 
     @Test
-    void s19WithoutMetadataNothingIsProtected() {
+    void withoutMetadataNothingIsProtected() {
         client.batch(service, List.of(unhealthy("10.0.0.2"), unhealthy("10.0.0.3")));
         Message answer = client.query(service);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
-/** Query, list, subscribe and push: items Q01 to Q09 and S01 to S16. */
+/** Queries, service lists, subscriptions and pushes over gRPC. */
 @ExtendWith(SharedServer.class)
 class QueryAndPushTest {
 
@@ -46,7 +46,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q01AnUnknownServiceIsAnEmptyAnswer() {
+    void anUnknownServiceIsAnEmptyAnswer() {
         Message answer = ok("QueryServiceResponse", client.query(service));
 
         assertThat(answer.hosts()).isEmpty();
@@ -55,7 +55,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q02OneClusterIsFiltered() {
+    void oneClusterIsFiltered() {
         inTwoClusters();
         Message answer = client.query(service, "c1", false);
 
@@ -64,7 +64,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q03ManyClustersAreFiltered() {
+    void manyClustersAreFiltered() {
         inTwoClusters();
         Message answer = client.query(service, "c1,c2", false);
 
@@ -73,7 +73,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q04NoClusterMeansAll() {
+    void noClusterMeansAll() {
         inTwoClusters();
         Message answer = client.send("ServiceQueryRequest", service);
 
@@ -82,7 +82,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q05HealthyOnlyLeavesTheUnhealthyOut() {
+    void healthyOnlyLeavesTheUnhealthyOut() {
         publisher.batch(service, List.of(instance("10.0.0.1", 1), instance("10.0.0.2", 2, "healthy", false)));
 
         assertThat(client.query(service, "", true).addresses()).containsExactly("10.0.0.1:1");
@@ -90,7 +90,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q06TheShapeOfAnAnswer() {
+    void theShapeOfAnAnswer() {
         publisher.register(service, "10.0.0.1", 1);
         Message answer = ok("QueryServiceResponse", client.query(service));
 
@@ -114,7 +114,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q07AListIsCutIntoPages() {
+    void aListIsCutIntoPages() {
         NamingClient many = publisher.group(Unique.name("list"));
         List<String> names = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
@@ -133,7 +133,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q08APageBeyondTheEndIsEmpty() {
+    void aPageBeyondTheEndIsEmpty() {
         NamingClient few = publisher.group(Unique.name("list"));
         few.register("a", "10.0.0.1", 1);
         few.register("b", "10.0.0.1", 1);
@@ -145,7 +145,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void q09AnUnknownNamespaceIsEmpty() {
+    void anUnknownNamespaceIsEmpty() {
         Message answer = ok("ServiceListResponse", client.namespace("nowhere").list(1, 10));
 
         assertThat(answer.body().required("count").asInt()).isZero();
@@ -153,7 +153,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s01ASubscriptionIsAnsweredWithTheState() {
+    void aSubscriptionIsAnsweredWithTheState() {
         publisher.register(service, "10.0.0.1", 1);
         Message answer = ok("SubscribeServiceResponse", client.subscribe(service));
 
@@ -163,7 +163,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s01WhatIsThereIsPushedAfterTheAnswerToASubscription() {
+    void currentListIsPushedAfterTheSubscribeResponse() {
         publisher.register(service, "10.0.0.1", 1);
         ok("SubscribeServiceResponse", client.subscribe(service));
 
@@ -172,14 +172,14 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s02AnUnknownServiceCanBeSubscribed() {
+    void anUnknownServiceCanBeSubscribed() {
         Message answer = ok("SubscribeServiceResponse", client.subscribe(service));
 
         assertThat(answer.hosts()).isEmpty();
     }
 
     @Test
-    void s03TheFirstInstanceIsPushed() {
+    void theFirstInstanceIsPushed() {
         client.subscribe(service);
         publisher.register(service, "10.0.0.1", 1);
 
@@ -190,7 +190,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s04AChangeIsPushedAsTheWholeList() {
+    void aChangeIsPushedAsTheWholeList() {
         publisher.batch(service, List.of(instance("10.0.0.1", 1), instance("10.0.0.2", 2)));
         client.subscribe(service);
         publisher.batch(service, List.of(instance("10.0.0.1", 1), instance("10.0.0.2", 2), instance("10.0.0.3", 3)));
@@ -200,7 +200,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s05ManyQuickChangesBecomeFewPushes() {
+    void manyQuickChangesBecomeFewPushes() {
         client.subscribe(service);
         long start = System.nanoTime();
         for (int i = 1; i <= 20; i++) {
@@ -215,7 +215,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s06AnAcknowledgedPushIsNotRepeated() {
+    void anAcknowledgedPushIsNotRepeated() {
         client.subscribe(service);
         publisher.register(service, "10.0.0.1", 1);
         client.awaitNotify(service, "10.0.0.1:1");
@@ -225,7 +225,7 @@ class QueryAndPushTest {
 
     @Test
     @Tag("long")
-    void s07APushWithoutAckIsRepeatedAfterItsTimeout() {
+    void aPushWithoutAckIsRepeatedAfterItsTimeout() {
         client.subscribe(service);
         client.connection().acks(Acks.NONE);
         publisher.register(service, "10.0.0.1", 1);
@@ -237,7 +237,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s08ARefusedPushIsRepeatedLater() {
+    void aRefusedPushIsRepeatedLater() {
         client.subscribe(service);
         client.connection().acks(Acks.FAILURE);
         publisher.register(service, "10.0.0.1", 1);
@@ -252,7 +252,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s09AnUnknownAckIsIgnored() {
+    void anUnknownAckIsIgnored() {
         client.subscribe(service);
         client.connection().ack("NotifySubscriberResponse", "999999999");
         client.connection().ack("NotifySubscriberResponse", "not a number");
@@ -264,7 +264,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s10AfterUnsubscribingNothingIsPushed() {
+    void afterUnsubscribingNothingIsPushed() {
         client.subscribe(service);
         publisher.register(service, "10.0.0.1", 1);
         client.awaitNotify(service, "10.0.0.1:1");
@@ -276,13 +276,13 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s11UnsubscribingNothingSucceeds() {
+    void unsubscribingNothingSucceeds() {
         ok("SubscribeServiceResponse", client.unsubscribe(service, ""));
         ok("SubscribeServiceResponse", client.group(service).unsubscribe("G1", ""));
     }
 
     @Test
-    void s12OnlyTheSubscribedClustersArePushed() {
+    void onlyTheSubscribedClustersArePushed() {
         client.subscribe(service, "c1");
         publisher.batch(
                 service,
@@ -294,7 +294,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s13EverySubscribedVariantIsPushed() {
+    void everySubscribedVariantIsPushed() {
         client.subscribe(service, "c1");
         client.subscribe(service, "");
         inTwoClusters();
@@ -306,7 +306,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s14TheLastInstancesLeavingIsAnEmptyList() {
+    void theLastInstancesLeavingIsAnEmptyList() {
         publisher.register(service, "10.0.0.1", 1);
         client.subscribe(service);
         publisher.deregister(service, "10.0.0.1", 1);
@@ -316,7 +316,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s15LastRefTimeNeverGoesBack() {
+    void lastRefTimeNeverGoesBack() {
         long subscribed = client.subscribe(service).lastRefTime();
         for (int i = 1; i <= 10; i++) {
             publisher.register(service, "10.0.0." + i, i);
@@ -331,7 +331,7 @@ class QueryAndPushTest {
     }
 
     @Test
-    void s16AnUnchangedInstanceIsPushedUnchanged() {
+    void anUnchangedInstanceIsPushedUnchanged() {
         Map<String, Object> steady = instance("10.0.0.1", 1, "metadata", Map.of("b", "2", "a", "1"));
         publisher.register(service, steady);
         JsonNode answered = client.subscribe(service).hosts().get(0);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Requests as people, scripts and clients of other servers send them, without a login, and what comes of them. */
+/** Requests without a login, as people, scripts and third-party tools send them. */
 @ExtendWith(SharedServer.class)
 class RequestCompatibilityTest {
 
@@ -63,7 +63,7 @@ class RequestCompatibilityTest {
             /v2/ns/instance       | /v2/ns/service       | serviceName={s}
             /v3/admin/ns/instance | /v3/admin/ns/service | serviceName={s}
             """)
-    void aServiceIsLookedAfterWithoutALogin(String instance, String ofService, String named) {
+    void serviceIsManagedWithoutALogin(String instance, String ofService, String named) {
         done("POST " + ofService + "?" + named + "&protectThreshold=0.5");
         done("PUT " + ofService + "?" + named + "&protectThreshold=0");
         assertThat(done("GET " + ofService + "?" + named)).contains("\"protectThreshold\":0.0");
@@ -82,7 +82,7 @@ class RequestCompatibilityTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/ns/instance", "/v2/ns/instance", "/v3/client/ns/instance", "/v3/admin/ns/instance"})
-    void whatIsDeregisteredIsGoneWhateverItsKind(String path) {
+    void deregistrationRemovesInstancesOfEitherKind(String path) {
         for (String kind : new String[] {"", "&ephemeral=true", "&ephemeral=false"}) {
             String named = "serviceName={s}" + kind.replaceAll("\\W", "");
             done("POST " + path + "?" + named + AT + kind + "&clusterName=hz");

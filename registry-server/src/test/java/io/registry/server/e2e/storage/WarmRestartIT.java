@@ -86,7 +86,7 @@ class WarmRestartIT {
     }
 
     @Test
-    void whatWasDeregisteredDoesNotComeBack() {
+    void deregisteredInstanceIsNotRestored() {
         try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));
             ok("InstanceResponse", client.register("other", "10.0.0.1", 1));

@@ -264,7 +264,7 @@ class ApiServletTest {
     }
 
     @Test
-    void whatIsNotThereIsAnsweredInTheWayOfItsFamily() throws Exception {
+    void unknownPathOrMethodGetsTheErrorOfItsDialect() throws Exception {
         assertThat(line("GET", "/v1/ns/nosuch", "", ""))
                 .startsWith("501 application/json {\"timestamp\":\"")
                 .endsWith("\"status\":501,\"error\":\"Not Implemented\","
@@ -325,7 +325,7 @@ class ApiServletTest {
     }
 
     @Test
-    void refusalsAndFailuresShowNothingOfTheInside() throws Exception {
+    void errorsRevealNoInternals() throws Exception {
         assertThat(line("GET", "/v1/ns/refuse", "", ""))
                 .isEqualTo("400 text/plain;charset=UTF-8 errCode: 400, errMsg: no ");
         assertThat(line("GET", "/v2/ns/break", "", ""))

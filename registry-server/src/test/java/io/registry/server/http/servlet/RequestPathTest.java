@@ -20,7 +20,7 @@ class RequestPathTest {
     }
 
     @Test
-    void whatARouterAndAFilterCouldReadDifferentlyIsRefused() {
+    void ambiguousPathsAreRejected() {
         for (String uri : new String[] {
             "/nacos//v1/ns",
             "/nacos/v1;x=1/ns",

@@ -121,7 +121,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void whatManyAreSentCountsOnce() {
+    void sharedBytesCountOnce() {
         byte[] shared = bytes(60_000);
         Response one = Response.json(bytes(10_000), shared, bytes(10_000));
         Response two = Response.json(bytes(10_000), shared, bytes(10_000));
@@ -135,7 +135,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void manyWhoAreSentTheSameAreBoundedByTheirConnections() {
+    void sharedResponseStillCostsPerConnection() {
         Response shared = Response.json(bytes(1), bytes(60_000), bytes(1));
         int sent = 0;
         while (admits(shared)) {

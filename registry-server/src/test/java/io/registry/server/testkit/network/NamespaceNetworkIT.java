@@ -88,7 +88,7 @@ class NamespaceNetworkIT {
     }
 
     @Test
-    void whatIsNoNodeIsRefused() {
+    void outOfRangeArgumentsAreRejected() {
         assertThatThrownBy(() -> network.unplug(7)).hasMessage("node: 7 (expected: 0..1)");
         assertThatThrownBy(() -> network.lose(0, 101)).hasMessage("percent: 101 (expected: 0..100)");
     }
