@@ -3,20 +3,15 @@ package io.registry.server.core;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Staleness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** A log that lets tests decide when each command is committed, and what its caller receives before that. */
-public final class LateLog implements PersistentLog {
+public final class LateLog implements FakeLog {
 
     /** What becomes of a command that is proposed. */
     public enum Manner {
@@ -59,11 +54,6 @@ public final class LateLog implements PersistentLog {
     }
 
     @Override
-    public CompletableFuture<@Nullable Void> start() {
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
         Proposed proposed = new Proposed(command, new CompletableFuture<>());
         switch (manner) {
@@ -76,32 +66,4 @@ public final class LateLog implements PersistentLog {
         }
         return proposed.answer();
     }
-
-    @Override
-    public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
-        return step.get();
-    }
-
-    @Override
-    public Staleness staleness() {
-        return Staleness.NONE;
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.SUPPORTED;
-    }
-
-    @Override
-    public boolean leads() {
-        return true;
-    }
-
-    @Override
-    public String describe() {
-        return "late";
-    }
-
-    @Override
-    public void close() {}
 }

@@ -10,14 +10,13 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.FakeLog;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
-import io.registry.server.core.persistent.Staleness;
 import io.registry.server.diagnostics.CheckResults;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,8 +28,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Scheduling and results of health checks, with virtual time and a fake probe. */
@@ -86,7 +83,7 @@ class HealthChecksTest {
     }
 
     /** A log that has lost its leader on demand. */
-    private final class Log implements PersistentLog {
+    private final class Log implements FakeLog {
         @Override
         public CompletionStage<CommandResult> propose(PersistentCommand command) {
             proposals++;
@@ -97,39 +94,6 @@ class HealthChecksTest {
                     ? kept.propose(command)
                     : CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "no leader"));
         }
-
-        @Override
-        public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
-            return step.get();
-        }
-
-        @Override
-        public Staleness staleness() {
-            return Staleness.NONE;
-        }
-
-        @Override
-        public int featureLevel() {
-            return FeatureLevel.SUPPORTED;
-        }
-
-        @Override
-        public boolean leads() {
-            return true;
-        }
-
-        @Override
-        public String describe() {
-            return "test";
-        }
-
-        @Override
-        public CompletableFuture<@Nullable Void> start() {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public void close() {}
     }
 
     private void put(ServiceKey service, String ip, boolean healthy) {

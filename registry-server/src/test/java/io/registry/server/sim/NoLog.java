@@ -2,10 +2,9 @@ package io.registry.server.sim;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.FakeLog;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.Staleness;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,12 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A Raft log without a leader. Distro replication must work without it. */
-final class NoLog implements PersistentLog {
-
-    @Override
-    public CompletableFuture<@Nullable Void> start() {
-        return CompletableFuture.completedFuture(null);
-    }
+final class NoLog implements FakeLog {
 
     @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
@@ -37,20 +31,7 @@ final class NoLog implements PersistentLog {
     }
 
     @Override
-    public int featureLevel() {
-        return FeatureLevel.SUPPORTED;
-    }
-
-    @Override
     public boolean leads() {
         return false;
     }
-
-    @Override
-    public String describe() {
-        return "none";
-    }
-
-    @Override
-    public void close() {}
 }

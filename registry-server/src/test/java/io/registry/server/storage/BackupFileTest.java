@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.Sha256;
+import io.registry.server.core.FakeLog;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
@@ -23,7 +24,6 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.persistent.SigningKey;
-import io.registry.server.core.persistent.Staleness;
 import io.registry.server.core.persistent.Stamp;
 import io.registry.server.core.persistent.StateCodec;
 import java.io.ByteArrayOutputStream;
@@ -38,8 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -393,7 +391,7 @@ class BackupFileTest {
     }
 
     /** A log that loses its leader after a number of changes. */
-    private static class ShortLog implements PersistentLog {
+    private static class ShortLog implements FakeLog {
 
         private final PersistentStore store;
         private long left;
@@ -404,44 +402,11 @@ class BackupFileTest {
         }
 
         @Override
-        public CompletableFuture<@Nullable Void> start() {
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
         public CompletionStage<CommandResult> propose(PersistentCommand command) {
             if (left-- <= 0) {
                 return CompletableFuture.failedFuture(new RegistryException(ErrorCode.NO_LEADER, "gone"));
             }
             return CompletableFuture.completedFuture(store.apply(command).result());
         }
-
-        @Override
-        public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
-            return step.get();
-        }
-
-        @Override
-        public Staleness staleness() {
-            return Staleness.NONE;
-        }
-
-        @Override
-        public int featureLevel() {
-            return FeatureLevel.SUPPORTED;
-        }
-
-        @Override
-        public boolean leads() {
-            return true;
-        }
-
-        @Override
-        public String describe() {
-            return "short";
-        }
-
-        @Override
-        public void close() {}
     }
 }

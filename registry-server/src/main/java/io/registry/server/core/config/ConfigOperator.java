@@ -168,11 +168,6 @@ public final class ConfigOperator {
         }
     }
 
-    /** Returns the key of the entry with an id, or null. Scans the entries; see {@link #keysOf} for several ids. */
-    public @Nullable ConfigKey keyOf(long entryId) {
-        return keysOf(Set.of(entryId)).get(entryId);
-    }
-
     /**
      * Returns the keys of those ids that an entry has, in one scan.
      *

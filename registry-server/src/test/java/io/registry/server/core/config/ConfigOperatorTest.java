@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.FakeLog;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.event.Origin;
@@ -20,11 +21,11 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Rewind;
-import io.registry.server.core.persistent.Staleness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ class ConfigOperatorTest {
         assertThat(List.of(entry().type(), entry().application(), entry().description(), entry().tags()))
                 .containsExactly("yaml", "shop", "about", List.of("x"));
         assertThat(entry().id()).isEqualTo(id).isPositive();
-        assertThat(configuration.keyOf(id)).isEqualTo(KEY);
+        assertThat(configuration.keysOf(Set.of(id)).get(id)).isEqualTo(KEY);
         assertThat(history.versions(KEY))
                 .extracting(version -> version.change() + " " + version.user() + " " + version.address())
                 .containsExactly("UPDATED alice 127.0.0.7", "CREATED alice 127.0.0.7");
@@ -234,7 +235,7 @@ class ConfigOperatorTest {
     }
 
     /** The log of a member that knows the committed level only once it has caught up. */
-    private final class LevelLog implements PersistentLog {
+    private final class LevelLog implements FakeLog {
         private final int committed;
         private int known = FeatureLevel.CONDITIONS;
 
@@ -262,27 +263,9 @@ class ConfigOperatorTest {
         }
 
         @Override
-        public CompletableFuture<@Nullable Void> start() {
-            return log.start();
-        }
-
-        @Override
-        public Staleness staleness() {
-            return log.staleness();
-        }
-
-        @Override
         public boolean leads() {
             return false;
         }
-
-        @Override
-        public String describe() {
-            return log.describe();
-        }
-
-        @Override
-        public void close() {}
     }
 
     private static ConfigOperator.Draft text(String text) {
