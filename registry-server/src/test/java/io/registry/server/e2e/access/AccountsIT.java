@@ -21,9 +21,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Logging in, and the users, roles, permissions and keys of a node: what was recorded, and where ours differs. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AccountsIT {
 
     private static final String PASSWORD = "admin-pass-1";
@@ -213,6 +217,7 @@ class AccountsIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // Uses up the login attempts of this address.
     void failedLoginsAreRateLimitedButAKnownUserIsNot() {
         int status = 403;
         for (int i = 0; i < 30 && status == 403; i++) {

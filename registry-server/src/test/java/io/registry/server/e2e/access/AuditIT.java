@@ -17,11 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The audit log of a real server, queried over HTTP. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AuditIT {
 
     private static final String PATH = "/v3/admin/core/ops/flight";
@@ -43,6 +47,7 @@ class AuditIT {
     }
 
     @Test
+    @Order(1) // Counts the entries of an address that other tests use too.
     void auditLogSurvivesAKill() {
         try (NamingClient client = NamingClient.on(server.port())) {
             ok("InstanceResponse", client.register("flown", "10.0.0.1", 80));
@@ -228,6 +233,7 @@ class AuditIT {
 
     /** A refused caller may send names of any length; they are not stored. */
     @Test
+    @Order(Integer.MAX_VALUE) // Uses up the login attempts of this address.
     void refusalsWithNamesOfAnyLengthTakeNoMemory() {
         String name = "x".repeat(1_500_000);
         http.send("GET", "/v1/ns/service/list", "pageNo", 1, "pageSize", 10);

@@ -22,9 +22,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three real servers with one Raft log. Each test leaves all of them running. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RaftClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -83,6 +87,7 @@ class RaftClusterIT {
     }
 
     @Test
+    @Order(1) // Another test wipes a data directory, which may hold the password file.
     void oneMemberShowsTheFirstPasswordAndItIsRightOnAll() {
         List<String> shown = passwordsShown();
 
