@@ -62,7 +62,7 @@ class OverrideCostTest {
     }
 
     @Test
-    void norOneThatHasOnlyOverrides() {
+    void aCommandDoesNotScanAServiceWithOnlyOverrides() {
         restore(0);
 
         assertThat(cost(put(COUNT + 1))).isLessThan(COMPARISONS_MAX);
