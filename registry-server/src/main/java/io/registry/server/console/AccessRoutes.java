@@ -15,6 +15,7 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -96,7 +97,8 @@ final class AccessRoutes {
                                         "Lists the access reports of all members, with the permissions that are lacking.",
                                         this::denials)
                                 .params(LISTING)
-                                .returns(Page.class, Row.class));
+                                .returns(Page.class, Row.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Row row(DenialReport.Line line) {

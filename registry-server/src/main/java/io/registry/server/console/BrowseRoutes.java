@@ -24,6 +24,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -122,7 +123,8 @@ final class BrowseRoutes {
                                         "Lists the services that the user may see, with counts.",
                                         routes.limited(this::catalog))
                                 .params(NAMESPACE, LISTING)
-                                .returns(Page.class, ServiceRow.class))
+                                .returns(Page.class, ServiceRow.class),
+                        Watch.LOCAL)
                 .get(
                         "/search",
                         Operation.of(
@@ -135,7 +137,8 @@ final class BrowseRoutes {
                         "/catalog/service",
                         Operation.of("Lists the instances of a service, as registered and as shown.", this::service)
                                 .params(ServiceNames.SERVICE, InstanceRows.LISTING)
-                                .returns(ServiceDetail.class))
+                                .returns(ServiceDetail.class),
+                        Watch.LOCAL)
                 .with(Access.inspect(Subject.ALL))
                 .get(
                         "/address",
@@ -143,7 +146,8 @@ final class BrowseRoutes {
                                         "Lists the instances of an address or client, and its first 50 subscriptions.",
                                         routes.limitedAcrossMembers(this::address))
                                 .params(IP, PORT, CLIENT, InstanceRows.LISTING)
-                                .returns(AtAddress.class))
+                                .returns(AtAddress.class),
+                        Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE_OR_ALL))
                 .get(
                         "/consumers",
@@ -151,7 +155,8 @@ final class BrowseRoutes {
                                         "Lists the subscriptions on all members with their revisions, up to row 2,000.",
                                         routes.limitedAcrossMembers(this::consumers))
                                 .params(ServiceScope.PARAMS, CONSUMER, HELD_IP, PORT, BEHIND, Consumers.LISTING)
-                                .returns(Consumers.Found.class));
+                                .returns(Consumers.Found.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Predicate<ServiceKey> visibleTo(Principal caller) {

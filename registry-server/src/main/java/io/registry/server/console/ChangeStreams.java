@@ -16,6 +16,7 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
 import io.registry.server.http.StreamHandler;
+import io.registry.server.http.Watch;
 import io.registry.server.http.servlet.ResponseBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,33 +110,9 @@ final class ChangeStreams {
         this.checkedAt = nanos.getAsLong();
     }
 
-    /**
-     * Adds the route.
-     *
-     * @param localPaths GET routes that may be followed; they must change nothing
-     * @param clusterPaths likewise, those that ask other members
-     * @param versions gives a call a number that is cheap to read and changes with its data
-     */
-    void addTo(
-            Routes routes,
-            List<String> localPaths,
-            List<String> clusterPaths,
-            Function<HttpCall, LongSupplier> versions) {
-        Map<String, Watchable> watchable = new TreeMap<>();
-        localPaths.forEach(path -> watchable.put(path, Watchable.of(routes, path, local)));
-        clusterPaths.forEach(path -> watchable.put(path, Watchable.of(routes, path, acrossMembers)));
-        StreamHandler handler = (request, servlet) -> {
-            open(request, servlet, watchable, versions);
-            return null;
-        };
-        routes.under("/v3/admin/core", Access.ANY_USER)
-                .get(
-                        "/watch",
-                        Operation.stream(
-                                        "Follows admin queries, and writes a JSON line with call, status and body whenever a response changes.",
-                                        handler)
-                                .params(CALL, TIMEOUT)
-                                .returnsFile(LineStream.MEDIA_TYPE));
+    /** {@code versions} gives a call a number that is cheap to read and changes with its data. */
+    void addTo(Routes routes, Function<HttpCall, LongSupplier> versions) {
+        routes.under("/v3/admin/core", Access.ANY_USER).get("/watch", openOperation(routes, versions));
     }
 
     public int count() {
@@ -149,10 +125,22 @@ final class ChangeStreams {
         watchers.forEach(watcher -> watcher.stream().close());
     }
 
+    private Operation openOperation(Routes routes, Function<HttpCall, LongSupplier> versions) {
+        StreamHandler handler = (request, servlet) -> {
+            open(request, servlet, routes, versions);
+            return null;
+        };
+        return Operation.stream(
+                        "Follows admin queries, and writes a JSON line with call, status and body whenever a response changes.",
+                        handler)
+                .params(CALL, TIMEOUT)
+                .returnsFile(LineStream.MEDIA_TYPE);
+    }
+
     private void open(
             HttpServletRequest request,
             HttpServletResponse servlet,
-            Map<String, Watchable> watchable,
+            Routes routes,
             Function<HttpCall, LongSupplier> versions)
             throws IOException {
         Params params = Params.parse(request.getQueryString(), NO_BODY);
@@ -168,19 +156,16 @@ final class ChangeStreams {
         List<Target> targets = new ArrayList<>();
         for (String text : texts) {
             String[] parts = text.split("\\?", 2);
-            Watchable found = watchable.get(parts[0]);
-            if (found == null) {
-                throw CALL.refusal(parts[0], "one of " + String.join(", ", watchable.keySet()));
-            }
+            Route route = watchable(routes, parts[0]);
             byte[] query = parts.length == 1 ? NO_BODY : parts[1].getBytes(StandardCharsets.UTF_8);
             HttpCall call = new HttpCall(
                             "GET", parts[0], Params.parse(null, query), headers::get, request.getRemoteAddr())
-                    .on(found.route());
-            AccessPolicy.Decision decision = auth.decide(found.route().access(), call);
+                    .on(route);
+            AccessPolicy.Decision decision = auth.decide(route.access(), call);
             targets.add(new Target(
                     text,
-                    found.route(),
-                    found.scheduler(),
+                    route,
+                    route.watch() == Watch.LOCAL ? local : acrossMembers,
                     call.by(decision.principal()),
                     versions.apply(call),
                     decision.refusal()));
@@ -207,6 +192,19 @@ final class ChangeStreams {
             followers.forEach(Follower::stop);
             room.release();
         });
+    }
+
+    private static Route watchable(Routes routes, String path) {
+        Route route = routes.find("GET", path);
+        if (route == null || route.watch() == Watch.NEVER) {
+            List<String> paths = routes.all().stream()
+                    .filter(each -> each.watch() != Watch.NEVER)
+                    .map(Route::path)
+                    .sorted()
+                    .toList();
+            throw CALL.refusal(path, "one of " + String.join(", ", paths));
+        }
+        return route;
     }
 
     /** Copies the headers, which a shared call needs beyond its request, and adds credentials given as parameters. */
@@ -273,12 +271,6 @@ final class ChangeStreams {
         } catch (RuntimeException e) {
             LOG.error("watched call failed, answered with 500: {}", call.path(), e);
             return NacosDialect.V3.error(ErrorCode.INTERNAL, "server error");
-        }
-    }
-
-    private record Watchable(Route route, WatchScheduler scheduler) {
-        static Watchable of(Routes routes, String path, WatchScheduler scheduler) {
-            return new Watchable(Objects.requireNonNull(routes.at(path).get("GET"), path), scheduler);
         }
     }
 

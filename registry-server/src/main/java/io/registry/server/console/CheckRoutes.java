@@ -14,6 +14,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +75,8 @@ final class CheckRoutes {
                                         "Lists a service's persistent instances with their latest health check, unhealthy ones first.",
                                         routes.limitedAcrossMembers(this::checks))
                                 .params(ServiceNames.SERVICE, LISTING)
-                                .returns(Checks.class));
+                                .returns(Checks.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Response checks(HttpCall call) {

@@ -18,43 +18,12 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
 import io.registry.server.metrics.Meters;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The console's files, and the calls behind its screens. List it last: its streams follow the routes of other features. */
+/** The console's files, and the calls behind its screens. */
 public final class ConsoleFeature implements Feature {
-
-    /** The calls that a change stream may follow, and that this member answers alone. */
-    private static final List<String> LOCAL_CALLS = List.of(
-            "/v3/admin/ns/catalog",
-            "/v3/admin/ns/catalog/service",
-            "/v3/admin/ns/service",
-            "/v3/admin/ns/drain/list",
-            "/v3/admin/ns/hold/list",
-            "/v3/admin/ns/override/list",
-            "/v3/admin/cs/config/list",
-            "/v3/admin/cs/history/list",
-            "/v3/admin/cs/history/deleted",
-            "/v3/auth/user/list",
-            "/v3/auth/role/list",
-            "/v3/auth/permission/list",
-            "/v3/auth/key");
-
-    /** Those that ask the other members. */
-    private static final List<String> CLUSTER_CALLS = List.of(
-            "/v3/admin/ns/address",
-            "/v3/admin/ns/consumers",
-            "/v3/admin/ns/explain",
-            "/v3/admin/ns/graph",
-            "/v3/admin/ns/checks",
-            "/v3/admin/ns/history",
-            "/v3/admin/core/state/summary",
-            "/v3/admin/core/state/problems",
-            "/v3/admin/core/access/denials",
-            "/v3/admin/core/mirror",
-            "/v3/admin/cs/config/listeners");
 
     /** Returns the DNS name of a service, or null if DNS does not answer for it. Any thread. */
     @FunctionalInterface
@@ -117,7 +86,7 @@ public final class ConsoleFeature implements Feature {
         new SummaryRoutes(core, node.members().membership(), sources, cluster).addTo(routes);
         new AccessRoutes(node.policy(), sources.access(), sources.denials(), cluster).addTo(routes);
         new ListenerRoutes(core, sources.polls(), cluster).addTo(routes);
-        streams.addTo(routes, LOCAL_CALLS, CLUSTER_CALLS, this::version);
+        streams.addTo(routes, this::version);
     }
 
     @Override

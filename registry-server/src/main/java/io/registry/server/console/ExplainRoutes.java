@@ -17,6 +17,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -105,7 +106,8 @@ final class ExplainRoutes {
                                         "Explains why a consumer is or is not shown an instance.",
                                         routes.limitedAcrossMembers(this::explain))
                                 .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, USER)
-                                .returns(Explanation.class));
+                                .returns(Explanation.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Response explain(HttpCall call) {

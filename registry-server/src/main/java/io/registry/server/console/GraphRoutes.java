@@ -15,6 +15,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -124,7 +125,8 @@ final class GraphRoutes {
                                         "Lists up to 100 each of a service's callers and callees, from the subscriptions on all members.",
                                         routes.limitedAcrossMembers(this::graph))
                                 .params(ServiceNames.SERVICE)
-                                .returns(Graph.class));
+                                .returns(Graph.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Response graph(HttpCall call) {

@@ -22,6 +22,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +98,8 @@ final class HistoryRoutes {
                                         routes.limitedAcrossMembers(this::history))
                                 .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM)
                                 .params(AuditParams.FROM, AuditParams.TO, AUDIT, LIMIT, BEFORE)
-                                .returns(History.class))
+                                .returns(History.class),
+                        Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE))
                 .get(
                         "/service",

@@ -17,6 +17,7 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Watch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +77,8 @@ final class ListenerRoutes {
                                         "Lists the listeners of an entry, up to row 2,000, and whether each has its newest text.",
                                         routes.limitedAcrossMembers(this::listeners))
                                 .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, LISTING)
-                                .returns(Listeners.class));
+                                .returns(Listeners.class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Part local(Query query, ConfigListeners.Polls polls, String member) {

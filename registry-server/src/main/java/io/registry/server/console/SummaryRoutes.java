@@ -14,6 +14,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -84,7 +85,8 @@ final class SummaryRoutes {
                         Operation.of(
                                         "Returns the counts and replication state of all members, and the changes of the last 15 minutes.",
                                         call -> summary())
-                                .returns(Summary.class))
+                                .returns(Summary.class),
+                        Watch.ACROSS_MEMBERS)
                 .with(Access.ANY_USER)
                 .get(
                         "/core/state/features",

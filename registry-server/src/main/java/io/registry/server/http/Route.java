@@ -9,8 +9,10 @@ import java.util.List;
  * @param path the path below the context path, without a trailing slash. {@code {name}} matches one segment, which
  *     {@link HttpCall#variable} returns; a final {@code {**}} matches one or more
  * @param dialect that of the mount, unless Nacos deviates on this route
+ * @param watch whether a change stream may follow it
  */
-public record Route(String method, String path, Access access, Mount mount, Dialect dialect, Operation operation) {
+public record Route(
+        String method, String path, Access access, Mount mount, Dialect dialect, Operation operation, Watch watch) {
 
     private static final String REST = "{**}";
 

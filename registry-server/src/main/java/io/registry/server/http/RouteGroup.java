@@ -32,6 +32,14 @@ public final class RouteGroup {
         return add("GET", path, operation);
     }
 
+    /** Adds a route that change streams may follow. Of several aliases, they know only the first. */
+    public RouteGroup get(String path, Operation operation, Watch watch) {
+        for (int i = 0; i < bases.size(); i++) {
+            routes.add("GET", bases.get(i) + path, access, dialect, operation, i == 0 ? watch : Watch.NEVER);
+        }
+        return this;
+    }
+
     public RouteGroup post(String path, Operation operation) {
         return add("POST", path, operation);
     }
@@ -49,7 +57,7 @@ public final class RouteGroup {
     }
 
     private RouteGroup add(String method, String path, Operation operation) {
-        bases.forEach(base -> routes.add(method, base + path, access, dialect, operation));
+        bases.forEach(base -> routes.add(method, base + path, access, dialect, operation, Watch.NEVER));
         return this;
     }
 }

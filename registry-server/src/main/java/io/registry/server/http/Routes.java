@@ -71,7 +71,7 @@ public final class Routes {
         return new RouteGroup(this, bases, access, null);
     }
 
-    void add(String method, String path, Access access, @Nullable Dialect dialect, Operation operation) {
+    void add(String method, String path, Access access, @Nullable Dialect dialect, Operation operation, Watch watch) {
         Mount mount = mountOf(path);
         if (mount.equals(UNMOUNTED)) {
             throw new IllegalStateException("route: " + method + " " + path + " (expected: in a mounted prefix)");
@@ -82,7 +82,8 @@ public final class Routes {
                 Objects.requireNonNull(access),
                 mount,
                 dialect == null ? mount.dialect() : dialect,
-                operation);
+                operation,
+                watch);
         Route before =
                 byPath.computeIfAbsent(path, any -> new LinkedHashMap<>()).putIfAbsent(method, route);
         if (before != null) {

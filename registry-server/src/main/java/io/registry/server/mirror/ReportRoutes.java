@@ -16,6 +16,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SearchTerms;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import io.registry.server.mirror.Difference.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,13 +74,15 @@ final class ReportRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core", Access.inspect(Subject.NAMESPACE_OR_ALL))
-                .get(
-                        "/mirror",
-                        Operation.of(
-                                        "Says what differs between the mirror's sides, who is on which, and whether it is safe to move.",
-                                        routes.limitedAcrossMembers(this::report))
-                                .params(NAMESPACE, STATE, SIDE, SearchTerms.PARAM, PAGING)
-                                .returns(Report.class));
+                .get("/mirror", reportOperation(routes), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation reportOperation(Routes routes) {
+        return Operation.of(
+                        "Says what differs between the mirror's sides, who is on which, and whether it is safe to move.",
+                        routes.limitedAcrossMembers(this::report))
+                .params(NAMESPACE, STATE, SIDE, SearchTerms.PARAM, PAGING)
+                .returns(Report.class);
     }
 
     private Response report(HttpCall call) {

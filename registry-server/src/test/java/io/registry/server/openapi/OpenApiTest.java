@@ -9,6 +9,7 @@ import com.networknt.schema.SpecificationVersion;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
+import io.registry.server.http.Watch;
 import io.registry.server.replay.PinnedScript;
 import io.registry.server.replay.PinnedScript.Exchange;
 import io.registry.server.testkit.SharedServer;
@@ -82,6 +83,45 @@ class OpenApiTest {
                                 + "mvn test -pl registry-server -am -Dtest=OpenApiTest -D%s",
                         REWRITE)
                 .isEqualTo(rendered);
+    }
+
+    @Test
+    void releasedRoutesStayWatchable() {
+        assertThat(paths(Watch.LOCAL))
+                .containsExactlyInAnyOrder(
+                        "/v3/admin/ns/catalog",
+                        "/v3/admin/ns/catalog/service",
+                        "/v3/admin/ns/service",
+                        "/v3/admin/ns/drain/list",
+                        "/v3/admin/ns/hold/list",
+                        "/v3/admin/ns/override/list",
+                        "/v3/admin/cs/config/list",
+                        "/v3/admin/cs/history/list",
+                        "/v3/admin/cs/history/deleted",
+                        "/v3/auth/user/list",
+                        "/v3/auth/role/list",
+                        "/v3/auth/permission/list",
+                        "/v3/auth/key");
+        assertThat(paths(Watch.ACROSS_MEMBERS))
+                .containsExactlyInAnyOrder(
+                        "/v3/admin/ns/address",
+                        "/v3/admin/ns/consumers",
+                        "/v3/admin/ns/explain",
+                        "/v3/admin/ns/graph",
+                        "/v3/admin/ns/checks",
+                        "/v3/admin/ns/history",
+                        "/v3/admin/core/state/summary",
+                        "/v3/admin/core/state/problems",
+                        "/v3/admin/core/access/denials",
+                        "/v3/admin/core/mirror",
+                        "/v3/admin/cs/config/listeners");
+    }
+
+    private List<String> paths(Watch watch) {
+        return routes.all().stream()
+                .filter(route -> route.watch() == watch)
+                .map(Route::path)
+                .toList();
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.registry.server.http.RouteGroup;
 import io.registry.server.http.Routes;
 import io.registry.server.http.SortOrder;
 import io.registry.server.http.V1Result;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -131,10 +132,10 @@ final class AccountRoutes {
     }
 
     void addTo(Routes routes) {
-        addUsers(routes.under("/v1/auth/users", Access.ADMINISTER), Version.V1, "");
-        addUsers(routes.under("/v3/auth/user", Access.ADMINISTER), Version.V3, "/list");
-        addRoles(routes.under("/v1/auth/roles", Access.ADMINISTER), Version.V1, "");
-        addRoles(routes.under("/v3/auth/role", Access.ADMINISTER), Version.V3, "/list");
+        addUsers(routes.under("/v1/auth/users", Access.ADMINISTER), Version.V1, "", Watch.NEVER);
+        addUsers(routes.under("/v3/auth/user", Access.ADMINISTER), Version.V3, "/list", Watch.LOCAL);
+        addRoles(routes.under("/v1/auth/roles", Access.ADMINISTER), Version.V1, "", Watch.NEVER);
+        addRoles(routes.under("/v3/auth/role", Access.ADMINISTER), Version.V3, "/list", Watch.LOCAL);
         addPermissionWrites(routes.under("/v1/auth/permissions", Access.ADMINISTER), Version.V1)
                 .get(
                         "",
@@ -151,7 +152,8 @@ final class AccountRoutes {
                         "/list",
                         Version.V3
                                 .read("Lists the permissions.", this::permissions, Page.class, PermissionRow.class)
-                                .params(OF_ROLE, SEARCH, PAGING, PERMISSION_SORT))
+                                .params(OF_ROLE, SEARCH, PAGING, PERMISSION_SORT),
+                        Watch.LOCAL)
                 .get(
                         "",
                         Operation.of("Tells whether a role has a permission.", this::isGranted)
@@ -176,7 +178,8 @@ final class AccountRoutes {
                 .get(
                         "",
                         Operation.of("Lists the keys that sign tokens, without their secrets.", call -> keys())
-                                .returns(KeyRow[].class))
+                                .returns(KeyRow[].class),
+                        Watch.LOCAL)
                 .post(
                         "",
                         Operation.of("Creates a key that signs new tokens, and returns its id.", this::rotate)
@@ -184,7 +187,7 @@ final class AccountRoutes {
                                 .returns(String.class));
     }
 
-    private void addUsers(RouteGroup group, Version version, String listPath) {
+    private void addUsers(RouteGroup group, Version version, String listPath, Watch watch) {
         Operation administrator = Operation.of(
                         "Answers code 409: the administrator always exists.", call -> administratorExists(version))
                 .returnsBare(V1Result.class, String.class);
@@ -205,10 +208,11 @@ final class AccountRoutes {
                 .get(
                         listPath,
                         version.read("Lists the users.", this::users, Page.class, UserRow.class)
-                                .params(OF_USER, SEARCH, PAGING, USER_SORT));
+                                .params(OF_USER, SEARCH, PAGING, USER_SORT),
+                        watch);
     }
 
-    private void addRoles(RouteGroup group, Version version, String listPath) {
+    private void addRoles(RouteGroup group, Version version, String listPath, Watch watch) {
         group.post("", version.write("Gives a role to a user.", this::bind).params(ROLE, USER))
                 .delete(
                         "",
@@ -220,7 +224,8 @@ final class AccountRoutes {
                 .get(
                         listPath,
                         version.read("Lists the roles of users.", this::roles, Page.class, RoleRow.class)
-                                .params(OF_USER, OF_ROLE, SEARCH, PAGING, ROLE_SORT));
+                                .params(OF_USER, OF_ROLE, SEARCH, PAGING, ROLE_SORT),
+                        watch);
     }
 
     private RouteGroup addPermissionWrites(RouteGroup group, Version version) {

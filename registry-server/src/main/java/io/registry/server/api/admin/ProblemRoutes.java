@@ -9,6 +9,7 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ final class ProblemRoutes {
                 .get(
                         "/problems",
                         Operation.of("Lists the cluster's current problems, with advice.", this::problems)
-                                .returns(Row[].class));
+                                .returns(Row[].class),
+                        Watch.ACROSS_MEMBERS);
     }
 
     private Response problems(HttpCall call) {

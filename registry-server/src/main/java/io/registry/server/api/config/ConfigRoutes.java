@@ -21,6 +21,7 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.RouteGroup;
 import io.registry.server.http.Routes;
 import io.registry.server.http.V1Result;
+import io.registry.server.http.Watch;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -156,7 +157,7 @@ final class ConfigRoutes {
                 .params(ConfigSearch.LIST)
                 .returns(Page.class, EntryRow.class);
         routes.under(List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"), LIST)
-                .get("", list);
+                .get("", list, Watch.LOCAL);
         routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), Access.discover(ConfigParams.ALL_ENTRIES))
                 .get(
                         "",

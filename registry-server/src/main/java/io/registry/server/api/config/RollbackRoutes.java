@@ -22,6 +22,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -93,7 +94,8 @@ final class RollbackRoutes {
                                         routes.limited(this::deleted))
                                 .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
                                 .params(FILTERS)
-                                .returns(Page.class, VersionRow.class))
+                                .returns(Page.class, VersionRow.class),
+                        Watch.LOCAL)
                 .with(Access.discover(REWOUND))
                 .get(
                         "/rewind",

@@ -22,6 +22,7 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
+import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.function.Function;
 
@@ -88,8 +89,8 @@ final class VersionRoutes {
 
     void addTo(Routes routes) {
         addV1(routes);
-        add(routes, List.of("/v2/cs/history"), Api.V2);
-        add(routes, List.of("/v3/admin/cs/history", "/v3/console/cs/history"), Api.V3);
+        add(routes, List.of("/v2/cs/history"), Api.V2, Watch.NEVER);
+        add(routes, List.of("/v3/admin/cs/history", "/v3/console/cs/history"), Api.V3, Watch.LOCAL);
     }
 
     private void addV1(Routes routes) {
@@ -115,13 +116,14 @@ final class VersionRoutes {
                                 .returnsBare(EntryRow[].class));
     }
 
-    private void add(Routes routes, List<String> bases, Api api) {
+    private void add(Routes routes, List<String> bases, Api api, Watch watch) {
         routes.under(bases, READ)
                 .get(
                         "/list",
                         Operation.of(LIST, call -> ResultBody.success(list(call)))
                                 .params(ConfigParams.KEY, PAGING)
-                                .returns(Page.class, VersionRow.class))
+                                .returns(Page.class, VersionRow.class),
+                        watch)
                 .get(
                         "",
                         orNull(

@@ -23,6 +23,7 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -78,7 +79,7 @@ final class AdminServiceRoutes {
     void addTo(Routes routes) {
         forms.addWrites(routes, "/v3/admin/ns/service", "/v3/console/ns/service")
                 .with(Access.inspect(Subject.SERVICE))
-                .get("", forms.detail(NacosDialect.V3))
+                .get("", forms.detail(NacosDialect.V3), Watch.LOCAL)
                 .with(Access.inspect(Subject.NAMESPACE))
                 .get(
                         "/list",

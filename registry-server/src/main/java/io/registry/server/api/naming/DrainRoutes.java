@@ -23,6 +23,7 @@ import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,8 @@ final class DrainRoutes {
                         "/list",
                         Operation.of("Lists the drains.", routes.limited(this::list))
                                 .params(LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
-                                .returns(Page.class, DrainRow.class));
+                                .returns(Page.class, DrainRow.class),
+                        Watch.LOCAL);
     }
 
     private Response start(HttpCall call) {

@@ -19,6 +19,7 @@ import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,8 @@ final class MassLossRoutes {
                                         "Lists this member's holds; that of a named service with its instances.",
                                         this::list)
                                 .params(ServiceNames.NAME, ServiceNames.GROUP, NAMESPACE, PAGING)
-                                .returns(Page.class, HoldRow.class))
+                                .returns(Page.class, HoldRow.class),
+                        Watch.LOCAL)
                 .with(Access.operate(Subject.SERVICE))
                 .delete(
                         "",

@@ -23,6 +23,7 @@ import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.SortOrder;
 import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -92,7 +93,8 @@ final class OverrideRoutes {
                                         "Lists the overrides of a service, or else of the namespace.",
                                         routes.limited(this::list))
                                 .params(ServiceNames.NAME, ServiceNames.SERVICE, SearchTerms.PARAM, SORT, PAGING)
-                                .returns(Page.class, OverrideRow.class));
+                                .returns(Page.class, OverrideRow.class),
+                        Watch.LOCAL);
     }
 
     private Response set(HttpCall call) {
