@@ -49,9 +49,10 @@ final class NodeCapacity {
     final List<Resource> resources;
 
     NodeCapacity(RegistryProperties properties, NodeThreads threads, SystemClock clock, GrpcCounters grpc) {
-        HeapShares heap = HeapShares.ofThisJvm();
+        HeapShares heap = properties.heap();
         HttpCounters counters = new HttpCounters();
-        httpLimits = heap.http(properties.limits(), properties.tls().http());
+        httpLimits = heap.http(
+                properties.limits().httpConnections(), properties.tls().http());
         http = new HttpCapacity(
                 new HttpConnections(httpLimits, counters, clock::nanos),
                 counters,

@@ -57,6 +57,7 @@ import io.registry.server.mirror.MirrorFeature;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.HeapShares;
+import io.registry.server.settings.LimitSettings;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.BackupSchedule;
@@ -191,8 +192,8 @@ final class RegistryNode {
         tls.load();
         GrpcCounters grpcCounters = new GrpcCounters();
         NodeCapacity capacity = new NodeCapacity(properties, threads, clock, grpcCounters);
-        RegistryProperties.Limits limits = properties.limits();
-        HeapShares heap = HeapShares.ofThisJvm();
+        LimitSettings limits = properties.limits();
+        HeapShares heap = properties.heap();
         boolean alone = properties.cluster().alone();
 
         // The state, and the timers that look after it.
@@ -212,7 +213,7 @@ final class RegistryNode {
                 clock::wallMillis,
                 writeId::incrementAndGet,
                 state::isUpToDate,
-                new ConfigOperator.Limits(limits.configBytes(), limits.configEntries(), properties.history()),
+                limits.configuration(),
                 properties.refuseMalformed()
                         ? new WellFormedTexts(clock::nanos, threads.serial("registry-syntax"))
                         : ConfigOperator.TextCheck.NONE);
@@ -261,13 +262,16 @@ final class RegistryNode {
                 tls.grpc(),
                 grpcCounters,
                 new Pushes(info.ip(), identity.id().toString(), identity.incarnation()),
-                limits.batch());
+                limits.node().batch());
         grpc = sdk.server();
         UdpFeature udp =
                 new UdpFeature(context, properties.address(), properties.push().settle());
         DnsFeature dns = new DnsFeature(context, properties.dns(), info.ip());
         ConfigFeature config = new ConfigFeature(
-                context, limits.longPollBytes(), capacity.httpLimits.pollBytes(), heap.encodedChars());
+                context,
+                heap.longPolls(limits.subscriptionBytes()),
+                capacity.httpLimits.pollBytes(),
+                heap.encodedChars());
         MemberLoads loads = loads(core, members);
         rebalancer = new Rebalancer(
                 loop,
@@ -319,7 +323,10 @@ final class RegistryNode {
                 new MaintenanceFeature(
                         context,
                         setLogLevel,
-                        new Restore(raft, local.store(), properties.history().bytes()),
+                        new Restore(
+                                raft,
+                                local.store(),
+                                limits.configuration().history().bytes()),
                         heap.restore(log.stateBytesMax()),
                         backupSource,
                         properties.dataDir(),

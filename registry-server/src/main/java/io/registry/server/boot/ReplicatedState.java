@@ -33,7 +33,7 @@ import io.registry.server.peer.PeerCounters;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.peer.http.HttpLinks;
 import io.registry.server.raft.RaftLog;
-import io.registry.server.settings.HeapShares;
+import io.registry.server.settings.LimitSettings;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.NodeIdentity;
@@ -82,7 +82,7 @@ final class ReplicatedState {
             PushObserver pushes)
             throws IOException {
         this.properties = properties;
-        RegistryProperties.Limits limits = properties.limits();
+        LimitSettings limits = properties.limits();
         RegistryLoop loop = new RegistryLoop(threads.loop(), limits.loopQueue());
         // Like ExitOnOutOfMemoryError: a supervisor restarts a dead process, but not a half-alive one.
         loop.onEnd(() -> Runtime.getRuntime().halt(3));
@@ -92,7 +92,7 @@ final class ReplicatedState {
         Consumer<PersistentChange> index = local.services()::changed;
         raft = new RaftLog(
                 properties.raftConfig(identity.id(), tls.raft()),
-                HeapShares.ofThisJvm().largeProposals(),
+                properties.heap().largeProposals(),
                 identity,
                 loop,
                 clock::nanos,
@@ -145,7 +145,7 @@ final class ReplicatedState {
                 identity.id(),
                 distro,
                 new Core.Dependencies(members, log, clock::nanos, pushes),
-                properties.push().config(limits),
+                properties.push(),
                 limits.node());
     }
 

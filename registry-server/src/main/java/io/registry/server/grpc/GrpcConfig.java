@@ -63,18 +63,9 @@ public record GrpcConfig(
      */
     public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax) {
 
-        private static final long OUTBOUND_MAX = 256L * 1024 * 1024;
-
         /** Fits three messages of maximum size per connection, and is a small part of the smallest sensible heap. */
-        public static final Unfinished DEFAULTS = new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024);
-
-        /** Limits outbound buffers, which are off-heap, to a quarter of the heap size. */
-        public Unfinished(int connectionBytesMax, int allBytesMax) {
-            this(
-                    connectionBytesMax,
-                    allBytesMax,
-                    Math.min(OUTBOUND_MAX, Runtime.getRuntime().maxMemory() / 4));
-        }
+        public static final Unfinished DEFAULTS =
+                new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024, 256L * 1024 * 1024);
     }
 
     /**

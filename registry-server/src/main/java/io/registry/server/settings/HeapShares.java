@@ -1,10 +1,11 @@
 package io.registry.server.settings;
 
+import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.servlet.HttpLimits;
 import io.registry.server.storage.RestoreLimit;
 
-/** Lowers the limits on connections and their buffers to what a heap of so many bytes can hold. */
+/** How a heap of so many bytes is divided. Each share is a limit and no reservation, so together they exceed the heap. */
 public record HeapShares(long heapBytes) {
 
     static final int TEXT_BYTES_DEFAULT = 2 << 20;
@@ -20,12 +21,12 @@ public record HeapShares(long heapBytes) {
     /** The heap for a gRPC connection with its stream, as measured. */
     private static final int GRPC_CONNECTION_BYTES = 12 * 1024;
 
-    public static HeapShares ofThisJvm() {
+    static HeapShares ofThisJvm() {
         return new HeapShares(Runtime.getRuntime().maxMemory());
     }
 
-    public HttpLimits http(RegistryProperties.Limits limits, boolean tls) {
-        return new HttpLimits(limits.httpConnections(), heapBytes / 3, tls);
+    public HttpLimits http(int connections, boolean tls) {
+        return new HttpLimits(connections, heapBytes / 3, tls);
     }
 
     /** The memory for request bodies in flight, and as much again for responses. */
@@ -68,16 +69,34 @@ public record HeapShares(long heapBytes) {
         }
     }
 
+    long persistentState(int percent) {
+        return heapBytes / 100 * percent;
+    }
+
+    long subscriptions(long settingBytes) {
+        return Math.min(settingBytes, heapBytes / 4);
+    }
+
+    /** The memory for the entries that long polls watch. */
+    public long longPolls(long subscriptionBytes) {
+        return Math.min(subscriptionBytes, heapBytes / 8);
+    }
+
     /** The memory for the versions of configuration entries. */
     long history(long settingBytes) {
         return Math.min(settingBytes, heapBytes / 8);
     }
 
-    int grpcConnections(RegistryProperties.Limits limits) {
-        return (int) Math.min(limits.connections(), heapBytes / 4 / GRPC_CONNECTION_BYTES);
+    int grpcConnections(int setting) {
+        return (int) Math.min(setting, heapBytes / 4 / GRPC_CONNECTION_BYTES);
     }
 
-    int grpcPending(RegistryProperties.Limits limits) {
-        return (int) Math.min(limits.connectionsPending(), heapBytes / 16 / GRPC_CONNECTION_BYTES);
+    int grpcPending(int setting) {
+        return (int) Math.min(setting, heapBytes / 16 / GRPC_CONNECTION_BYTES);
+    }
+
+    /** The memory for gRPC messages that clients have not read yet. It is off the heap, but sized by it. */
+    long grpcOutbound() {
+        return Math.min(GrpcConfig.Unfinished.DEFAULTS.outboundBytesMax(), heapBytes / 4);
     }
 }

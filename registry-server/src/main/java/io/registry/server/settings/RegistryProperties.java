@@ -1,15 +1,11 @@
 package io.registry.server.settings;
 
-import io.registry.api.check.Names;
 import io.registry.distro.DistroConfig;
 import io.registry.distro.model.NodeId;
-import io.registry.proto.envelope.ClientMessageLimit;
-import io.registry.proto.envelope.Methods;
 import io.registry.server.api.admin.NodeInfo;
 import io.registry.server.audit.AuditConfig;
 import io.registry.server.core.balance.BalanceConfig;
 import io.registry.server.core.command.NodeLimits;
-import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.push.PushConfig;
 import io.registry.server.core.service.MassLossConfig;
@@ -59,10 +55,10 @@ public record RegistryProperties(
         Grpc grpc,
         Raft raft,
         ClusterSettings cluster,
-        Connection connection,
-        Limits limits,
-        HistoryOperator.Limits history,
-        Push push,
+        HeapShares heap,
+        GrpcConfig grpcConfig,
+        LimitSettings limits,
+        PushConfig push,
         Distro distro,
         BalanceConfig balance,
         MassLossConfig massLoss,
@@ -99,8 +95,9 @@ public record RegistryProperties(
         Grpc grpc = Grpc.read(settings, port);
         Raft raft = Raft.read(settings, port);
         ClusterSettings cluster = ClusterSettings.read(settings, address, port, dataDir);
-        Connection connection = Connection.read(settings);
-        Limits limits = Limits.read(settings);
+        HeapShares heap = HeapShares.ofThisJvm();
+        GrpcConfig grpcConfig = GrpcSettings.read(settings, address, grpc, heap);
+        LimitSettings limits = LimitSettings.read(settings, heap);
         RegistryProperties properties = new RegistryProperties(
                 address,
                 port,
@@ -109,13 +106,13 @@ public record RegistryProperties(
                 grpc,
                 raft,
                 cluster,
-                connection,
+                heap,
+                grpcConfig,
                 limits,
-                readHistory(settings),
-                Push.read(settings),
+                readPush(settings, limits.subscriptionBytes()),
                 Distro.read(settings),
                 BalanceSettings.read(settings),
-                readMassLoss(settings, limits),
+                readMassLoss(settings, limits.node()),
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 BackupSettings.read(settings, raft.diskReserve()),
                 MirrorSettings.read(settings),
@@ -132,24 +129,22 @@ public record RegistryProperties(
                 settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();
         settings.refuseEqualPorts();
-        properties.limits().checkUnfinished(settings);
-        HeapShares.ofThisJvm().checkText(properties.limits().configBytes(), settings);
+        GrpcSettings.checkUnfinished(settings, grpcConfig);
+        heap.checkText(limits.configuration().textBytes(), settings);
         properties.checkTransport(settings);
         DnsSettings.checkPublished(
                 settings, properties.dns(), properties.access().config());
         return properties;
     }
 
-    private static HistoryOperator.Limits readHistory(Settings settings) {
-        return new HistoryOperator.Limits(
-                settings.integer("registry.config.history.versions", 30, 0, 10_000),
-                settings.duration("registry.config.history.age", Duration.ofDays(30), MINUTE, Duration.ofDays(3_650)),
-                HeapShares.ofThisJvm()
-                        .history(settings.bytes(
-                                "registry.config.history.size",
-                                DataSize.ofMegabytes(1024),
-                                DataSize.ofKilobytes(64),
-                                DataSize.ofMegabytes(2047))));
+    private static PushConfig readPush(Settings settings, long subscriptionBytes) {
+        return new PushConfig(
+                settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
+                settings.duration("registry.push.max-delay", Duration.ofMillis(3_500), Duration.ZERO, MINUTE),
+                settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
+                settings.duration("registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
+                settings.duration("registry.push.retry-delay", SECOND, MILLI, MINUTE),
+                subscriptionBytes);
     }
 
     /**
@@ -189,188 +184,6 @@ public record RegistryProperties(
     }
 
     /**
-     * Timeouts of gRPC connections.
-     *
-     * @param setupTimeout the handshake timeout
-     * @param idleProbeAfter the idle time after which the server probes the client
-     * @param probeWait the timeout of a probe; older clients need up to 5 s
-     * @param blockedAfter how long a stream may stay unread before its connection counts as idle
-     */
-    record Connection(
-            Duration setupTimeout,
-            Duration idleCheckInterval,
-            Duration idleProbeAfter,
-            Duration probeWait,
-            Duration blockedAfter) {
-
-        static Connection read(Settings settings) {
-            return new Connection(
-                    settings.duration("registry.connection.setup-timeout", Duration.ofSeconds(15), SECOND, MINUTE),
-                    settings.duration(
-                            "registry.connection.idle-check-interval",
-                            Duration.ofSeconds(3),
-                            Duration.ofMillis(100),
-                            MINUTE),
-                    settings.duration("registry.connection.idle-probe-after", Duration.ofSeconds(20), SECOND, HOUR),
-                    settings.duration("registry.connection.probe-wait", Duration.ofSeconds(5), SECOND, MINUTE),
-                    settings.duration("registry.connection.blocked-after", Duration.ofMinutes(5), SECOND, HOUR));
-        }
-    }
-
-    /**
-     * Limits of one node. A request beyond a limit is rejected; nothing is evicted for it.
-     *
-     * @param connectionsPending gRPC connections that have not finished their handshake
-     * @param grpcClientMessageBytes the largest message to a client that declares no limit
-     * @param grpcUnfinishedBytes partly received gRPC messages of all connections
-     * @param metadata characters of the metadata of one instance, service or cluster
-     * @param persistentPercent the share of the heap for the persistent state
-     * @param configBytes the longest configuration entry
-     * @param subscriptionBytes the memory for the subscriptions and watches of all clients
-     */
-    public record Limits(
-            int connections,
-            int connectionsPerAddress,
-            int connectionsPerApplication,
-            int connectionsPending,
-            int callsPerConnection,
-            int grpcMessageBytes,
-            int grpcClientMessageBytes,
-            int grpcHeaderBytes,
-            int grpcUnfinishedBytes,
-            int grpcUnfinishedPerConnectionBytes,
-            int httpConnections,
-            int httpBodyBytes,
-            int services,
-            int instances,
-            int batch,
-            int metadata,
-            int persistentPercent,
-            int configBytes,
-            int configEntries,
-            int loopQueue,
-            int subscriptionBytes) {
-
-        private static final int MANY = 10_000_000;
-
-        static Limits read(Settings settings) {
-            return new Limits(
-                    settings.integer("registry.limits.connections", 10_000, 1, 1_000_000),
-                    settings.integer("registry.limits.connections-per-address", 10_000, 1, 1_000_000),
-                    settings.integer("registry.limits.connections-per-application", 10_000, 1, 1_000_000),
-                    settings.integer("registry.limits.connections-pending", 4_096, 1, 1_000_000),
-                    settings.integer("registry.limits.calls-per-connection", 256, 1, 100_000),
-                    settings.bytes(
-                            "registry.limits.grpc-message",
-                            DataSize.ofMegabytes(10),
-                            DataSize.ofKilobytes(4),
-                            DataSize.ofBytes(Methods.MESSAGE_BYTES_MAX)),
-                    // Not lower: every configuration text must fit, or nacos-client would query it without pause.
-                    settings.bytes(
-                            "registry.limits.grpc-client-message",
-                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
-                            DataSize.ofBytes(ClientMessageLimit.DEFAULT),
-                            DataSize.ofBytes(ClientMessageLimit.MAX)),
-                    settings.bytes(
-                            "registry.limits.grpc-header",
-                            DataSize.ofKilobytes(8),
-                            DataSize.ofKilobytes(1),
-                            DataSize.ofMegabytes(1)),
-                    settings.bytes(
-                            "registry.limits.grpc-unfinished",
-                            DataSize.ofMegabytes(64),
-                            DataSize.ofKilobytes(16),
-                            DataSize.ofMegabytes(1024)),
-                    settings.bytes(
-                            "registry.limits.grpc-unfinished-per-connection",
-                            DataSize.ofMegabytes(32),
-                            DataSize.ofKilobytes(8),
-                            DataSize.ofMegabytes(1024)),
-                    settings.integer("registry.limits.http-connections", 8_192, 1, 1_000_000),
-                    settings.bytes(
-                            "registry.limits.http-body",
-                            DataSize.ofMegabytes(2),
-                            DataSize.ofKilobytes(1),
-                            DataSize.ofMegabytes(100)),
-                    settings.integer("registry.limits.services", 100_000, 1, MANY),
-                    settings.integer("registry.limits.instances", 1_000_000, 1, MANY),
-                    settings.integer("registry.limits.batch", 1_000, 1, 100_000),
-                    settings.integer("registry.limits.metadata", Names.METADATA_MAX, 256, 100_000),
-                    settings.integer("registry.limits.persistent-percent", 25, 1, 75),
-                    settings.bytes(
-                            "registry.limits.configuration",
-                            DataSize.ofBytes(HeapShares.TEXT_BYTES_DEFAULT),
-                            DataSize.ofKilobytes(1),
-                            DataSize.ofMegabytes(10)),
-                    settings.integer("registry.limits.configuration-entries", 1_000_000, 1, MANY),
-                    settings.integer("registry.limits.loop-queue", 65_536, 16, MANY),
-                    settings.bytes(
-                            "registry.limits.subscriptions",
-                            DataSize.ofMegabytes(256),
-                            DataSize.ofMegabytes(1),
-                            DataSize.ofMegabytes(2047)));
-        }
-
-        /** The longest message must fit into the buffer of its connection, even if it arrives in small frames. */
-        private void checkUnfinished(Settings settings) {
-            long message = 2L * grpcMessageBytes;
-            if (grpcUnfinishedPerConnectionBytes < message) {
-                throw settings.refusal(
-                        "registry.limits.grpc-unfinished-per-connection",
-                        grpcUnfinishedPerConnectionBytes + " bytes",
-                        "at least twice registry.limits.grpc-message, " + message + " bytes");
-            }
-            if (grpcUnfinishedBytes < grpcUnfinishedPerConnectionBytes) {
-                throw settings.refusal(
-                        "registry.limits.grpc-unfinished",
-                        grpcUnfinishedBytes + " bytes",
-                        "at least registry.limits.grpc-unfinished-per-connection, " + grpcUnfinishedPerConnectionBytes
-                                + " bytes");
-            }
-        }
-
-        public long persistentBytes() {
-            return Runtime.getRuntime().maxMemory() / 100 * persistentPercent;
-        }
-
-        public long longPollBytes() {
-            return Math.min(subscriptionBytes, Runtime.getRuntime().maxMemory() / 8);
-        }
-
-        public NodeLimits node() {
-            return new NodeLimits(services, instances, batch, metadata);
-        }
-    }
-
-    /**
-     * The timing of pushes.
-     *
-     * @param gather the minimum batching window; the first change after a quiet period is pushed at once
-     * @param maxDelay how long a change may wait while the member is busy
-     * @param settle the delay between a response and a push, so that the push cannot overtake it
-     * @param retryDelay the delay after a rejected push
-     */
-    public record Push(Duration gather, Duration maxDelay, Duration settle, Duration ackTimeout, Duration retryDelay) {
-
-        static Push read(Settings settings) {
-            return new Push(
-                    settings.duration("registry.push.gather", Duration.ofMillis(20), Duration.ZERO, MINUTE),
-                    settings.duration("registry.push.max-delay", Duration.ofMillis(3_500), Duration.ZERO, MINUTE),
-                    settings.duration("registry.push.settle", Duration.ofMillis(50), Duration.ZERO, SECOND),
-                    settings.duration(
-                            "registry.push.ack-timeout", Duration.ofSeconds(5), Duration.ofMillis(100), MINUTE),
-                    settings.duration("registry.push.retry-delay", SECOND, MILLI, MINUTE));
-        }
-
-        /** Subscriptions get at most a quarter of the heap. */
-        public PushConfig config(Limits limits) {
-            long heap = Runtime.getRuntime().maxMemory();
-            return new PushConfig(
-                    gather, maxDelay, settle, ackTimeout, retryDelay, Math.min(limits.subscriptionBytes(), heap / 4));
-        }
-    }
-
-    /**
      * The timing and transport of Distro. The times apply to a standalone node too.
      *
      * @param ownerLease how long records outlive their owner or a restart while their clients reconnect
@@ -406,12 +219,12 @@ public record RegistryProperties(
     }
 
     /** The protection retains no more instances than the node may hold. */
-    private static MassLossConfig readMassLoss(Settings settings, Limits limits) {
+    private static MassLossConfig readMassLoss(Settings settings, NodeLimits limits) {
         MassLossConfig standard = MassLossConfig.defaults();
         return new MassLossConfig(
                 settings.bool("registry.loss-guard.enabled", standard.enabled()),
                 settings.integer("registry.loss-guard.percent", standard.percent(), 1, 99),
-                settings.integer("registry.loss-guard.instances", standard.instances(), 2, Limits.MANY),
+                settings.integer("registry.loss-guard.instances", standard.instances(), 2, LimitSettings.MANY),
                 settings.integer("registry.loss-guard.addresses", standard.addresses(), 1, 1_000),
                 settings.duration("registry.loss-guard.window", standard.window(), SECOND, MINUTE.multipliedBy(5)),
                 settings.duration("registry.loss-guard.hold", standard.hold(), SECOND, HOUR),
@@ -464,31 +277,6 @@ public record RegistryProperties(
 
     public boolean peersOverHttp() {
         return distro.overHttp() && !cluster.alone();
-    }
-
-    public GrpcConfig grpcConfig() {
-        return new GrpcConfig(
-                address.getHostAddress(),
-                grpc.sdkPort(),
-                new GrpcConfig.Transport(
-                        grpc.workers(),
-                        limits.grpcMessageBytes(),
-                        limits.grpcClientMessageBytes(),
-                        limits.grpcHeaderBytes(),
-                        limits.callsPerConnection(),
-                        GrpcConfig.Transport.DEFAULTS.readyBytes()),
-                new GrpcConfig.Limits(
-                        HeapShares.ofThisJvm().grpcConnections(limits),
-                        limits.connectionsPerAddress(),
-                        limits.connectionsPerApplication(),
-                        HeapShares.ofThisJvm().grpcPending(limits),
-                        connection.setupTimeout()),
-                new GrpcConfig.Unfinished(limits.grpcUnfinishedPerConnectionBytes(), limits.grpcUnfinishedBytes()),
-                new GrpcConfig.Idle(
-                        connection.idleCheckInterval(),
-                        connection.idleProbeAfter(),
-                        connection.probeWait(),
-                        connection.blockedAfter()));
     }
 
     public NodeInfo nodeInfo(long startedMillis) throws UnknownHostException {

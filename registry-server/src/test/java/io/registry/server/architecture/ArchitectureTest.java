@@ -87,6 +87,8 @@ class ArchitectureTest {
             SERVER + "cli.TransferCommand",
             SERVER + "boot.NodeAuth");
 
+    private static final Set<String> READ_HEAP_SIZE = Set.of(SERVER + "settings.HeapShares");
+
     /** They map between records and the messages that are generated into the package {@code schema}. */
     private static final Set<String> CODECS = Set.of(
             SERVER + "codec.Messages",
@@ -285,7 +287,21 @@ class ArchitectureTest {
     }
 
     private static Stream<ArchRule> places() {
-        return Stream.of(time(TELL_TIME), sleep(SLEEP), threads(MAKE_THREADS), chance(ROLL_DICE), output(PRINT));
+        return Stream.of(
+                time(TELL_TIME),
+                sleep(SLEEP),
+                threads(MAKE_THREADS),
+                chance(ROLL_DICE),
+                output(PRINT),
+                heap(READ_HEAP_SIZE));
+    }
+
+    private static ArchRule heap(Set<String> excused) {
+        return noClasses()
+                .that(areNot(excused))
+                .should()
+                .callMethod(Runtime.class, "maxMemory")
+                .as("the heap is divided in one place");
     }
 
     private static ArchRule protobuf(Set<String> excused) {
@@ -377,6 +393,7 @@ class ArchitectureTest {
         assertReasons(MAKE_THREADS, threads(Set.of()));
         assertReasons(ROLL_DICE, chance(Set.of()));
         assertReasons(PRINT, output(Set.of()));
+        assertReasons(READ_HEAP_SIZE, heap(Set.of()));
         assertReasons(CODECS, protobuf(Set.of()));
     }
 

@@ -59,7 +59,7 @@ final class LogFixture implements AutoCloseable {
         RegistryLoop loop = new RegistryLoop(loopThread, 100_000);
         log = new RaftLog(
                 config,
-                HeapShares.ofThisJvm().largeProposals(),
+                new HeapShares(Runtime.getRuntime().maxMemory()).largeProposals(),
                 mark,
                 loop,
                 System::nanoTime,
