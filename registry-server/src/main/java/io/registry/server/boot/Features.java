@@ -48,6 +48,10 @@ final class Features {
         all.forEach(Feature::beforeServing);
     }
 
+    void serving() {
+        all.forEach(Feature::serving);
+    }
+
     /** Idempotent. */
     void stop(StopSteps steps) {
         while (!running.isEmpty()) {

@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.audit.AuditLog;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.AdminBootstrap;
@@ -14,14 +15,15 @@ import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.http.AccessGuard;
+import io.registry.server.http.AuditFilter;
+import io.registry.server.http.AuthFilter;
+import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.settings.AccessSettings;
 import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -31,15 +33,14 @@ record NodeAuth(
         DenialReport denials,
         AccessPolicy policy,
         AccountOperator accounts,
-        AdminBootstrap bootstrap) {
+        AdminBootstrap bootstrap,
+        AuthFilter http) {
 
-    static NodeAuth create(
-            RegistryProperties properties,
-            LocalState local,
-            PersistentLog log,
-            SystemClock clock,
-            Consumer<? super RegistryEvent> audit,
-            Supplier<String> startProgress) {
+    static NodeAuth create(NodeBase base, ReplicatedState state, NodeDiagnostics diagnostics) {
+        RegistryProperties properties = base.properties();
+        SystemClock clock = base.clock();
+        LocalState local = state.core().local();
+        PersistentLog log = state.log();
         AccessSettings settings = properties.access();
         PersistentStore store = local.store();
         Secrets secrets = new Secrets();
@@ -54,11 +55,23 @@ record NodeAuth(
             if (identity.problem() != null && starting) {
                 // Users and keys may not be loaded yet, and clients take a 403 as final.
                 throw new RegistryException(
-                        ErrorCode.NOT_READY, "server is starting, please try again later! " + startProgress.get());
+                        ErrorCode.NOT_READY,
+                        "server is starting, please try again later! "
+                                + diagnostics.progress().outline());
             }
             return identity;
         };
-        AccessPolicy policy = new AccessPolicy(store, authenticator, settings.config(), denials, audit);
+        AuditLog audit = diagnostics.audit();
+        AccessPolicy policy = new AccessPolicy(
+                store,
+                authenticator,
+                settings.config(),
+                denials,
+                audit.andThen(diagnostics.denied()).andThen(diagnostics.recent()));
+        AuthFilter http = new AuthFilter(
+                new AccessGuard(policy),
+                new AuditFilter(policy, audit.andThen(diagnostics.recent())),
+                new CrossSiteCheck(properties.hostNames()));
         // The first password goes to a terminal or a private file, never to a log: logs are collected.
         Path passwordFile = properties.dataDir().toAbsolutePath().normalize().resolve("admin-password");
         AdminBootstrap bootstrap = new AdminBootstrap(
@@ -72,6 +85,6 @@ record NodeAuth(
                 System.out::println,
                 Terminal.isWatched() ? null : passwordFile);
         return new NodeAuth(
-                secrets, tokens, logins, denials, policy, new AccountOperator(log, store, passwords), bootstrap);
+                secrets, tokens, logins, denials, policy, new AccountOperator(log, store, passwords), bootstrap, http);
     }
 }

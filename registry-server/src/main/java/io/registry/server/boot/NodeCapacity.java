@@ -1,6 +1,9 @@
 package io.registry.server.boot;
 
+import io.registry.distro.port.DistroClock;
 import io.registry.server.core.member.Reason;
+import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.diagnostics.Shortages;
 import io.registry.server.diagnostics.Shortages.Resource;
 import io.registry.server.grpc.GrpcConfig;
 import io.registry.server.grpc.GrpcCounters;
@@ -46,9 +49,12 @@ final class NodeCapacity {
     final HttpCapacity http;
     final BodyBudget bodies;
     final CheckResolver checkResolver;
-    final List<Resource> resources;
+    final GrpcCounters grpc = new GrpcCounters();
 
-    NodeCapacity(RegistryProperties properties, NodeThreads threads, SystemClock clock, GrpcCounters grpc) {
+    NodeCapacity(NodeBase base, ProblemWatch problems, DistroClock coreClock) {
+        RegistryProperties properties = base.properties();
+        NodeThreads threads = base.threads();
+        SystemClock clock = base.clock();
         HeapShares heap = properties.heap();
         HttpCounters counters = new HttpCounters();
         httpLimits = heap.http(
@@ -64,17 +70,19 @@ final class NodeCapacity {
                 threads.pool("registry-slow-names", 8),
                 InetAddress::getByName,
                 clock::nanos);
-        resources = resources(counters, properties.grpcConfig().limits(), grpc);
+        List<Resource> resources = resources(counters, properties.grpcConfig().limits());
+        problems.add(new Shortages(base.info().address(), resources, coreClock));
+        bind(base.meters(), resources);
     }
 
-    void bind(Meters meters) {
+    private void bind(Meters meters, List<Resource> resources) {
         meters.gauge("registry.http.connections", http.connections()::count);
         meters.gauge("registry.http.connections.bytes", http.connections()::bytes);
         resources.forEach(resource ->
                 meters.counter("registry.limit.reached", resource.reached()::getAsLong, "resource", resource.name()));
     }
 
-    private List<Resource> resources(HttpCounters counters, GrpcConfig.Limits grpcLimits, GrpcCounters grpc) {
+    private List<Resource> resources(HttpCounters counters, GrpcConfig.Limits grpcLimits) {
         return List.of(
                 new Resource(
                         Reason.HTTP_CONNECTIONS,

@@ -27,7 +27,6 @@ final class NodeThreads implements Threads {
     private final ExecutorService httpReserve;
     private final ExecutorService lists;
     private final ExecutorService writes;
-    private final ExecutorService backups;
     private final ThreadPoolExecutor clusterCalls;
     private final ThreadPoolExecutor peers;
     private final ThreadPoolExecutor stopping;
@@ -46,7 +45,6 @@ final class NodeThreads implements Threads {
         this.httpReserve = pool("registry-http-reserve", 16);
         this.lists = serial("registry-lists");
         this.writes = serial("registry-writes");
-        this.backups = serial("registry-backups");
         this.clusterCalls = new ThreadPoolExecutor(
                 2, 2, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(32), daemon("registry-cluster-calls"));
         this.clusterCalls.allowCoreThreadTimeOut(true);
@@ -113,11 +111,6 @@ final class NodeThreads implements Threads {
     /** Continues the writes that have waited for this member to catch up. */
     ExecutorService writes() {
         return writes;
-    }
-
-    /** Writes scheduled backups, possibly to a slow disk. */
-    ExecutorService backups() {
-        return backups;
     }
 
     /** Answers the admin queries of other members. */

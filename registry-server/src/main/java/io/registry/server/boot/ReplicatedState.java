@@ -10,21 +10,33 @@ import io.registry.server.core.LocalState;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.config.ConfigEvents;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberLookup;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.Membership;
+import io.registry.server.core.member.Reason;
 import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentLog;
-import io.registry.server.core.push.PushObserver;
 import io.registry.server.core.replication.DistroSampler;
+import io.registry.server.core.service.EmptyServiceSweep;
+import io.registry.server.core.service.OverrideWatch;
+import io.registry.server.diagnostics.ListProblems;
+import io.registry.server.diagnostics.LossProblems;
+import io.registry.server.diagnostics.MemberProblems;
+import io.registry.server.diagnostics.NodeProblems;
+import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.diagnostics.StorageProblems;
+import io.registry.server.diagnostics.StrangerProblems;
+import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.PeerJson;
 import io.registry.server.http.servlet.TomcatProtocol;
 import io.registry.server.http.servlet.UnreadBodies;
 import io.registry.server.metrics.DistroMetrics;
 import io.registry.server.metrics.Meters;
+import io.registry.server.metrics.PushMetrics;
 import io.registry.server.peer.GrpcLinks;
 import io.registry.server.peer.LinkTransport;
 import io.registry.server.peer.PeerChannel;
@@ -38,11 +50,15 @@ import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.storage.WarmRestart;
+import io.registry.server.syntax.WellFormedTexts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -70,18 +86,17 @@ final class ReplicatedState {
     private final DistroSampler sampler;
     private final Members members;
     private final WarmRestart snapshot;
+    private final PushMetrics pushMetrics;
     private final Core core;
+    private final ConfigOperator configuration;
+    private final EmptyServiceSweep sweep;
+    private final OverrideWatch overrideExpiry;
 
-    ReplicatedState(
-            RegistryProperties properties,
-            NodeIdentity identity,
-            TlsCertificates tls,
-            NodeThreads threads,
-            SystemClock clock,
-            Meters meters,
-            PushObserver pushes)
-            throws IOException {
-        this.properties = properties;
+    ReplicatedState(NodeBase base) throws IOException {
+        properties = base.properties();
+        NodeIdentity identity = base.identity();
+        NodeThreads threads = base.threads();
+        SystemClock clock = base.clock();
         LimitSettings limits = properties.limits();
         RegistryLoop loop = new RegistryLoop(threads.loop(), limits.loopQueue());
         // Like ExitOnOutOfMemoryError: a supervisor restarts a dead process, but not a half-alive one.
@@ -89,35 +104,11 @@ final class ReplicatedState {
         LocalState local = LocalState.over(loop, clock, properties.massLoss());
 
         // Raft also defines the membership.
-        Consumer<PersistentChange> index = local.services()::changed;
-        raft = new RaftLog(
-                properties.raftConfig(identity.id(), tls.raft()),
-                properties.heap().largeProposals(),
-                identity,
-                loop,
-                clock::nanos,
-                local.store(),
-                index.andThen(new ConfigEvents(local.events())),
-                threads.log(),
-                threads.peers(),
-                threads.writes(),
-                reason -> terminate(reason, threads.log()));
+        raft = raftLog(base, local);
         local.readiness().followLog(raft::staleness);
         log = new BoundedLog(raft, local.store(), limits.persistentBytes());
 
-        PeerConfig peerConfig = properties.peerConfig(identity);
-        LinkTransport links = properties.peersOverHttp()
-                ? new HttpLinks(peerConfig, datum, RegistryNode.CONTEXT_PATH)
-                : new GrpcLinks(peerConfig, tls.cluster());
-        peers = new PeerChannel(
-                peerConfig,
-                links,
-                raft.membership(),
-                loop::post,
-                threads.memberNames(),
-                jitter(),
-                clock::nanos,
-                (peer, counters) -> bindPeer(meters, peer, counters));
+        peers = peerChannel(base, loop, raft.membership(), datum);
         DistroProtocol<ServiceKey, ClientData> distro = new DistroProtocol<>(
                 identity.id(),
                 identity.incarnation(),
@@ -140,13 +131,80 @@ final class ReplicatedState {
                 local.clock(),
                 distro,
                 threads.disk());
+
+        pushMetrics = new PushMetrics(base.meters().registry());
         core = Core.over(
                 local,
                 identity.id(),
                 distro,
-                new Core.Dependencies(members, log, clock::nanos, pushes),
+                new Core.Dependencies(members, log, clock::nanos, pushMetrics),
                 properties.push(),
                 limits.node());
+        configuration = configOperator(base, local, log, this::isUpToDate);
+        sweep = new EmptyServiceSweep(
+                loop, local.clock(), local.services(), local.store(), properties.emptyServiceExpireAfter());
+        overrideExpiry = new OverrideWatch(
+                loop,
+                local.clock(),
+                local.services(),
+                local.store(),
+                log,
+                local.readiness()::isServing,
+                core.distro()::seesMajority,
+                properties.incarnationGap(),
+                properties.distro().ownerLease());
+        bind(base.meters());
+    }
+
+    private static RaftLog raftLog(NodeBase base, LocalState local) throws IOException {
+        NodeThreads threads = base.threads();
+        Consumer<PersistentChange> index = local.services()::changed;
+        return new RaftLog(
+                base.properties().raftConfig(base.identity().id(), base.tls().raft()),
+                base.properties().heap().largeProposals(),
+                base.identity(),
+                local.loop(),
+                base.clock()::nanos,
+                local.store(),
+                index.andThen(new ConfigEvents(local.events())),
+                threads.log(),
+                threads.peers(),
+                threads.writes(),
+                reason -> terminate(reason, threads.log()));
+    }
+
+    private static PeerChannel peerChannel(
+            NodeBase base, RegistryLoop loop, Membership membership, DatumServlet datum) {
+        PeerConfig peerConfig = base.properties().peerConfig(base.identity());
+        LinkTransport links = base.properties().peersOverHttp()
+                ? new HttpLinks(peerConfig, datum, RegistryNode.CONTEXT_PATH)
+                : new GrpcLinks(peerConfig, base.tls().cluster());
+        return new PeerChannel(
+                peerConfig,
+                links,
+                membership,
+                loop::post,
+                base.threads().memberNames(),
+                jitter(),
+                base.clock()::nanos,
+                (peer, counters) -> bindPeer(base.meters(), peer, counters));
+    }
+
+    private static ConfigOperator configOperator(
+            NodeBase base, LocalState local, PersistentLog log, BooleanSupplier isUpToDate) {
+        // Starts at random, so that the write ids of two members do not collide.
+        AtomicLong writeId = new AtomicLong(RandomGenerator.getDefault().nextLong());
+        return new ConfigOperator(
+                local.store(),
+                log,
+                base.clock()::wallMillis,
+                writeId::incrementAndGet,
+                isUpToDate,
+                base.properties().limits().configuration(),
+                base.properties().refuseMalformed()
+                        ? new WellFormedTexts(
+                                base.clock()::nanos, base.threads().serial("registry-syntax"))
+                        : ConfigOperator.TextCheck.NONE);
     }
 
     Core core() {
@@ -160,6 +218,18 @@ final class ReplicatedState {
 
     PersistentLog log() {
         return log;
+    }
+
+    ConfigOperator configuration() {
+        return configuration;
+    }
+
+    PushMetrics pushMetrics() {
+        return pushMetrics;
+    }
+
+    OverrideWatch overrideExpiry() {
+        return overrideExpiry;
     }
 
     Members members() {
@@ -179,7 +249,7 @@ final class ReplicatedState {
     }
 
     /** Whether a configuration entry that is missing here is certainly missing in the cluster. */
-    boolean isUpToDate() {
+    private boolean isUpToDate() {
         Readiness readiness = core.local().readiness();
         return raft.staleness().isCurrent() && readiness.isServing() && !readiness.isBehind();
     }
@@ -190,6 +260,12 @@ final class ReplicatedState {
         CompletableFuture<@Nullable Void> loaded = log.start();
         core.replication().restore(snapshot.load());
         return loaded;
+    }
+
+    /** Starts the expiry of empty services and of overrides. */
+    void startExpiry() {
+        sweep.start();
+        overrideExpiry.start();
     }
 
     void openPeers() {
@@ -225,7 +301,24 @@ final class ReplicatedState {
         }
     }
 
-    void bind(Meters meters) {
+    void addProblems(ProblemWatch problems, String address) {
+        LocalState local = core.local();
+        problems.add(new SubscriberProblems(core.pushes(), core.clients(), local.clock()));
+        problems.add(new ListProblems(core.pushes(), core.clients()));
+        problems.add(new NodeProblems(address, local.readiness(), local.switches()));
+        problems.add(new StorageProblems(address, local.readiness()));
+        problems.add(new MemberProblems(core.distro()::status, raft.membership(), local.clock()));
+        problems.add(new StrangerProblems(raft::strangers));
+        problems.add(new LossProblems(local.protection()));
+        problems.addBlocking(found -> {
+            String cause = raft.writeProblem();
+            if (cause != null) {
+                found.accept(Reason.CANNOT_WRITE.critical(address, Map.of("cause", cause)));
+            }
+        });
+    }
+
+    private void bind(Meters meters) {
         meters.gauge("registry.leader", () -> raft.leads() ? 1 : 0);
         meters.gauge("registry.feature.level", raft::featureLevel);
         meters.millis("registry.raft.staleness", () -> raft.staleness().age().toMillis());

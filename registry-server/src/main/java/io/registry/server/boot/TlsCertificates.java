@@ -2,6 +2,8 @@ package io.registry.server.boot;
 
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.MemberTls;
 import io.registry.server.net.PortTls;
@@ -10,9 +12,12 @@ import io.registry.server.settings.StartupException;
 import io.registry.server.settings.TlsSettings;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +36,9 @@ final class TlsCertificates {
     static final String BUNDLE = "registry";
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsCertificates.class);
+
+    /** Automatic renewal happens a month before expiry; two weeks leave time to renew by hand. */
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private final TlsSettings settings;
     private final TlsFiles files;
@@ -164,6 +172,21 @@ final class TlsCertificates {
     /** Whether the last reload failed. */
     boolean isFailing() {
         return !problem.isEmpty();
+    }
+
+    void problems(String address, long nowMillis, Consumer<Problem> found) {
+        long endsMillis = expiresAtMillis;
+        if (endsMillis == 0) {
+            return;
+        }
+        Map<String, Long> end = Map.of("endsMillis", endsMillis);
+        if (endsMillis <= nowMillis) {
+            found.accept(Reason.CERTIFICATE_ENDED.critical(address, end));
+        } else if (endsMillis - nowMillis < EXPIRY_WARNING.toMillis()) {
+            found.accept(Reason.CERTIFICATE_ENDS.warning(address, end));
+        } else if (isFailing()) {
+            found.accept(Reason.CERTIFICATE_UNUSABLE.warning(address, end));
+        }
     }
 
     void bind(Meters meters, DistroClock clock) {

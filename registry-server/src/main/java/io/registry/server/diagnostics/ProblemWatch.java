@@ -3,6 +3,7 @@ package io.registry.server.diagnostics;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,8 +46,8 @@ public final class ProblemWatch {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final Executor blockingExecutor;
-    private final List<ProblemSource> sources;
-    private final List<ProblemSource> blocking;
+    private final List<ProblemSource> sources = new CopyOnWriteArrayList<>();
+    private final List<ProblemSource> blocking = new CopyOnWriteArrayList<>();
     private final Set<ProblemSource> failing = ConcurrentHashMap.newKeySet();
     private final Problem hanging;
     private final Problem stuck;
@@ -66,29 +67,24 @@ public final class ProblemWatch {
      * Creates a watch.
      *
      * @param blockingExecutor runs the blocking sources
-     * @param hanging the problem to report if they do not return
-     * @param stuck the problem to report if the loop does not run the polls
+     * @param address this node's HTTP address
      */
-    public ProblemWatch(
-            RegistryLoop loop,
-            DistroClock clock,
-            Executor blockingExecutor,
-            List<ProblemSource> sources,
-            List<ProblemSource> blocking,
-            Problem hanging,
-            Problem stuck) {
+    public ProblemWatch(RegistryLoop loop, DistroClock clock, Executor blockingExecutor, String address) {
         this.loop = loop;
         this.clock = clock;
         this.blockingExecutor = blockingExecutor;
-        this.sources = new CopyOnWriteArrayList<>(sources);
-        this.blocking = List.copyOf(blocking);
-        this.hanging = hanging;
-        this.stuck = stuck;
+        this.hanging = Reason.DISK_HANGS.critical(address);
+        this.stuck = Reason.LOOP_STUCK.critical(address);
     }
 
     /** Adds a source that runs on the loop. */
     public void add(ProblemSource source) {
         sources.add(source);
+    }
+
+    /** Adds a source that touches the disk. If it does not return, that is reported too. */
+    public void addBlocking(ProblemSource source) {
+        blocking.add(source);
     }
 
     /** Polls now and then periodically. */

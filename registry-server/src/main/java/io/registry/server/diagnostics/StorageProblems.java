@@ -7,10 +7,8 @@ import io.registry.server.core.persistent.Staleness;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** Reports persistent state that is stale, and scheduled backups that fail. Any thread. */
+/** Reports persistent state that is stale. Any thread. */
 public final class StorageProblems implements ProblemSource {
 
     /** Longer than an election with a retry. */
@@ -18,13 +16,10 @@ public final class StorageProblems implements ProblemSource {
 
     private final String address;
     private final Readiness readiness;
-    private final Supplier<@Nullable String> backups;
 
-    /** {@code backups} supplies what is wrong with them, or null. */
-    public StorageProblems(String address, Readiness readiness, Supplier<@Nullable String> backups) {
+    public StorageProblems(String address, Readiness readiness) {
         this.address = address;
         this.readiness = readiness;
-        this.backups = backups;
     }
 
     @Override
@@ -39,10 +34,6 @@ public final class StorageProblems implements ProblemSource {
         } else if (readiness.isServing() && staleness.age().compareTo(UNCONFIRMED_MAX) > 0) {
             found.accept(Reason.NO_LEADER.warning(
                     address, Map.of("seconds", staleness.age().toSeconds())));
-        }
-        String trouble = backups.get();
-        if (trouble != null) {
-            found.accept(Reason.BACKUP_LATE.warning(address, Map.of("cause", trouble)));
         }
     }
 }

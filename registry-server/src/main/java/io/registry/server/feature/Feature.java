@@ -32,6 +32,9 @@ public interface Feature {
     /** Called once the state has loaded. Clients are refused until it returns, so any wait must be short and bounded. */
     default void beforeServing() {}
 
+    /** Called once, when the node has begun to serve. Starts the timers that need the loaded state; must not block. */
+    default void serving() {}
+
     /**
      * Called once, in the reverse order of the list: after the clients have moved and before the HTTP port closes. Also
      * called if the node's start failed, even before this feature had started.

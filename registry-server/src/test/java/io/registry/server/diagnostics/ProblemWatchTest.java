@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Test;
 class ProblemWatchTest {
 
     private static final Duration LATER = Duration.ofSeconds(11);
-    private static final Problem HANGING = problem(Kind.CHANGES_REFUSED, Severity.CRITICAL, "disk");
-    private static final Problem STUCK = problem(Kind.NOT_SERVING, Severity.CRITICAL, "loop");
 
     private final ManualTime time = new ManualTime();
     private final RegistryLoop loop = new RegistryLoop(time, 1000);
@@ -29,10 +27,10 @@ class ProblemWatchTest {
     private Executor aside = Runnable::run;
 
     private ProblemWatch watch(ProblemSource... more) {
-        List<ProblemSource> sources = new ArrayList<>(List.of(more));
-        sources.add(found -> wrong.forEach(found));
-        ProblemWatch watch = new ProblemWatch(
-                loop, time, aside, sources, List.of(found -> wrongAside.forEach(found)), HANGING, STUCK);
+        ProblemWatch watch = new ProblemWatch(loop, time, aside, "here");
+        List.of(more).forEach(watch::add);
+        watch.add(wrong::forEach);
+        watch.addBlocking(wrongAside::forEach);
         watch.start();
         time.advance(Duration.ZERO);
         return watch;
@@ -87,7 +85,7 @@ class ProblemWatchTest {
         assertThat(watch.now()).extracting(Problem::subject).containsExactly("a");
         time.advance(Duration.ofSeconds(30));
 
-        assertThat(watch.now()).extracting(Problem::subject).containsExactly("disk", "a");
+        assertThat(watch.now()).extracting(Problem::subject).containsExactly("here", "a");
     }
 
     @Test
@@ -122,8 +120,7 @@ class ProblemWatchTest {
     @Test
     void aLoopThatRunsNoPollIsReportedWithoutItsHelp() {
         ManualTime loopTime = new ManualTime();
-        ProblemWatch watch =
-                new ProblemWatch(new RegistryLoop(loopTime, 1000), time, aside, List.of(), List.of(), HANGING, STUCK);
+        ProblemWatch watch = new ProblemWatch(new RegistryLoop(loopTime, 1000), time, aside, "here");
         watch.start();
         loopTime.advance(Duration.ZERO);
 

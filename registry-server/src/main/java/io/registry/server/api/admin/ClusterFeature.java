@@ -1,5 +1,6 @@
 package io.registry.server.api.admin;
 
+import io.registry.server.core.balance.Evacuation;
 import io.registry.server.core.balance.MemberLoads;
 import io.registry.server.core.balance.Rebalancer;
 import io.registry.server.core.member.ClusterChanges;
@@ -10,8 +11,9 @@ import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
+import org.jspecify.annotations.Nullable;
 
-/** The HTTP calls that list and change the members, compare their replicas, and move their clients. */
+/** Moves clients between members, and has the HTTP calls that list and change members and compare their replicas. */
 public final class ClusterFeature implements Feature {
 
     private final NodeContext node;
@@ -20,23 +22,31 @@ public final class ClusterFeature implements Feature {
     private final DistroSampler sampler;
     private final MemberLoads loads;
     private final Rebalancer rebalancer;
+    private final @Nullable Evacuation evacuation;
     private final ServiceRepair repair;
 
+    /** {@code evacuation} is null on a standalone node. */
     public ClusterFeature(
             NodeContext node,
             NodeInfo self,
             ClusterChanges changes,
             DistroSampler sampler,
             MemberLoads loads,
-            Rebalancer rebalancer) {
+            Rebalancer rebalancer,
+            @Nullable Evacuation evacuation) {
         this.node = node;
         this.self = self;
         this.changes = changes;
         this.sampler = sampler;
         this.loads = loads;
         this.rebalancer = rebalancer;
+        this.evacuation = evacuation;
         this.repair = new ServiceRepair(
                 node.loop(), node.core().distro(), node.core().local().services(), node.members());
+    }
+
+    public Rebalancer rebalancer() {
+        return rebalancer;
     }
 
     @Override
@@ -52,5 +62,13 @@ public final class ClusterFeature implements Feature {
     @Override
     public void meters(Meters meters) {
         meters.counter("registry.rebalance.asked", rebalancer::asked);
+    }
+
+    @Override
+    public void serving() {
+        rebalancer.start();
+        if (evacuation != null) {
+            evacuation.start();
+        }
     }
 }

@@ -1,18 +1,21 @@
 package io.registry.server.api.config;
 
+import io.registry.server.core.config.HistoryExpiry;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.member.MajorityClock;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 
-/** The HTTP API of configuration entries, with its long polls. */
+/** The HTTP API of configuration entries, with its long polls and the expiry of old versions. */
 public final class ConfigFeature implements Feature {
 
     private final NodeContext node;
     private final ConfigPolls polls;
     private final ListenerQueries listeners;
     private final LongTexts longTexts;
+    private final HistoryExpiry historyExpiry;
 
     /** The limits are those of {@link ConfigPolls} and {@link LongTexts}. */
     public ConfigFeature(NodeContext node, long heldMax, long requestBytesMax, int encodedCharsMax) {
@@ -21,6 +24,8 @@ public final class ConfigFeature implements Feature {
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestBytesMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
+        MajorityClock majority = new MajorityClock(node.members(), node.clock()::wallMillis);
+        historyExpiry = new HistoryExpiry(node.loop(), node.configuration().history(), majority::wallMillis);
     }
 
     public ConfigListeners.Polls polls() {
@@ -41,6 +46,11 @@ public final class ConfigFeature implements Feature {
     @Override
     public void onEvent(RegistryEvent event) {
         polls.accept(event);
+    }
+
+    @Override
+    public void serving() {
+        historyExpiry.start();
     }
 
     /** Answers the open polls. Their clients poll again at once, so the HTTP port must close next. */

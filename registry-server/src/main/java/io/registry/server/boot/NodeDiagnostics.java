@@ -1,0 +1,64 @@
+package io.registry.server.boot;
+
+import io.registry.server.audit.AuditLog;
+import io.registry.server.audit.InstanceJournal;
+import io.registry.server.core.LocalState;
+import io.registry.server.core.member.Reason;
+import io.registry.server.diagnostics.DeniedCalls;
+import io.registry.server.diagnostics.HealthWatch;
+import io.registry.server.diagnostics.ProblemWatch;
+import io.registry.server.diagnostics.RecentChanges;
+import io.registry.server.diagnostics.RisingCounter;
+import java.time.Duration;
+import java.util.Map;
+
+/** The parts of a node that record what has happened and report what is wrong. */
+record NodeDiagnostics(
+        ProblemWatch problems,
+        AuditLog audit,
+        InstanceJournal journal,
+        RecentChanges recent,
+        HealthWatch unhealthy,
+        DeniedCalls denied,
+        StartProgress progress) {
+
+    private static final Duration ERRORS_SHOWN = Duration.ofHours(1);
+
+    static NodeDiagnostics create(NodeBase base, ReplicatedState state) {
+        LocalState local = state.core().local();
+        String address = base.info().address();
+        AuditLog audit = new AuditLog(
+                base.properties().audit(),
+                base.clock()::wallMillis,
+                base.threads().audit());
+        DeniedCalls denied = new DeniedCalls(local.clock());
+        HealthWatch unhealthy = new HealthWatch(local.services(), local.clock());
+        base.meters().gauge("registry.instances.unhealthy", unhealthy::size);
+
+        ProblemWatch problems =
+                new ProblemWatch(local.loop(), local.clock(), base.threads().disk(), address);
+        base.addProblems(problems);
+        state.addProblems(problems, address);
+        problems.add(unhealthy);
+        problems.add(denied);
+        problems.add(new RisingCounter(
+                () -> local.loop().failures() + local.listenerFailures(),
+                local.clock(),
+                ERRORS_SHOWN,
+                count -> Reason.INTERNAL_ERRORS.warning(address, Map.of("count", count))));
+        problems.add(new RisingCounter(
+                audit::droppedCount,
+                local.clock(),
+                ERRORS_SHOWN,
+                count -> Reason.AUDIT_GAPS.notice(address, Map.of("count", count))));
+
+        return new NodeDiagnostics(
+                problems,
+                audit,
+                new InstanceJournal(local.loop(), base.threads().disk()::execute),
+                new RecentChanges(base.clock()::wallMillis),
+                unhealthy,
+                denied,
+                new StartProgress(base.properties().cluster(), base.info(), local.readiness(), state.raft()));
+    }
+}
