@@ -96,6 +96,8 @@ class TlsFilesTest {
             calling.getOutputStream().write(7);
 
             assertThat(received.get()).isEqualTo(7);
+            // Otherwise closing the other end waits for its whole timeout.
+            calling.shutdownOutput();
         }
     }
 

@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -456,15 +457,16 @@ class ApiServletTest {
     @Test
     void bodiesInFlightShareOneBound() throws Exception {
         String most = "a=" + "1".repeat(1_800_000);
-        Socket[] first = {unfinished(most)};
+        Socket[] first = {upload(most)};
         // Until the first has been read so far, there is room for the second, which may even take the room of the
         // first.
         Await.until("no room for a second body", Duration.ofSeconds(20), () -> {
-            try (Socket second = open("PATCH /nacos/v1/ns/echo", FORM, "Content-Length: 1800003", "", most + "1")) {
-                boolean refused = readAll(second).startsWith("HTTP/1.1 503");
+            try (Socket second = upload(most + "1")) {
+                boolean refused = new String(second.getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1)
+                        .equals("HTTP/1.1 503");
                 if (!refused && first[0].getInputStream().available() > 0) {
                     first[0].close();
-                    first[0] = unfinished(most);
+                    first[0] = upload(most);
                 }
                 return refused;
             } catch (IOException e) {
@@ -619,8 +621,17 @@ class ApiServletTest {
     }
 
     /** Sends a body but for its last byte. */
-    private static Socket unfinished(String most) throws IOException {
-        return open("PATCH /nacos/v1/ns/echo", FORM, "Content-Length: 1800003", "", most);
+    /** Announces 1,800,003 bytes. A server that refuses them responds and closes, perhaps before all are written. */
+    private static Socket upload(String body) throws IOException {
+        Socket socket = open("PATCH /nacos/v1/ns/echo", FORM, "Content-Length: 1800003", "", "");
+        try {
+            socket.getOutputStream().write(body.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (SocketException e) {
+            if (socket.getInputStream().available() == 0) {
+                throw e;
+            }
+        }
+        return socket;
     }
 
     private static Socket open(String request, String... lines) throws IOException {
