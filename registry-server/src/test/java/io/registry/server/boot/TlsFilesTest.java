@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +28,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Validation of certificates and keys before a port uses them. */
 class TlsFilesTest {
 
+    private static TestCertificates certificates;
+    private static TestCertificates.Pair own;
+    private static TestCertificates.Pair other;
+
     @TempDir
     private Path directory;
+
+    /** Once, since each certificate starts a JVM. */
+    @BeforeAll
+    static void issue(@TempDir Path shared) {
+        certificates = TestCertificates.in(shared);
+        own = certificates.issue("own");
+        other = certificates.issue("other");
+    }
+
+    private TestCertificates.Pair copyOfOwn() throws IOException {
+        return new TestCertificates.Pair(
+                Files.copy(own.certificate(), directory.resolve("own.pem")),
+                Files.copy(own.key(), directory.resolve("own.key")));
+    }
 
     private TlsFiles files(TestCertificates.Pair pair) {
         return new TlsFiles(new TlsSettings(
@@ -46,7 +65,7 @@ class TlsFilesTest {
     @ParameterizedTest
     @CsvSource({"EC, -groupname, secp256r1", "RSA, -keysize, 2048"})
     void supportedKeysAreAccepted(String algorithm, String option, String size) throws IOException {
-        TlsFiles files = files(TestCertificates.in(directory).issue("own", algorithm, option, size));
+        TlsFiles files = files(certificates.issue(algorithm + size, algorithm, option, size));
 
         assertThat(files.readChanged()).isNotNull();
         assertThat(files.isUsable()).isTrue();
@@ -57,7 +76,7 @@ class TlsFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
     void filesAreReadAsEditorsSaveThem(String encoding) throws IOException {
-        TestCertificates.Pair pair = TestCertificates.in(directory).issue("own");
+        TestCertificates.Pair pair = copyOfOwn();
         for (Path file : List.of(pair.certificate(), pair.key())) {
             String text = "\ufeff" + Files.readString(file).replace("\n", "\r\n");
             Files.write(file, text.getBytes(Charset.forName(encoding)));
@@ -70,13 +89,10 @@ class TlsFilesTest {
     @ParameterizedTest
     @CsvSource({"UTF-8, ''", "UTF-16LE, ''", "UTF-8, '\u00a0 '"})
     void clientAndServerShakeHandsWithSavedFiles(String encoding, String indent) throws Exception {
-        TestCertificates certificates = TestCertificates.in(directory);
-        TestCertificates.Pair pair = certificates.issue("own");
+        TestCertificates.Pair pair = copyOfOwn();
         Path trust = directory.resolve("trust.pem");
         Files.writeString(
-                trust,
-                Files.readString(certificates.issue("other").certificate()) + "\ufeff"
-                        + Files.readString(certificates.authority()));
+                trust, Files.readString(other.certificate()) + "\ufeff" + Files.readString(certificates.authority()));
         for (Path file : List.of(pair.certificate(), pair.key(), trust)) {
             String text = "\ufeff" + Files.readString(file).replaceAll("\r?\n", "\r\n" + indent);
             Files.write(file, text.getBytes(Charset.forName(encoding)));
@@ -115,7 +131,7 @@ class TlsFilesTest {
         "RSA, -keysize, 1024, RSA of 1024 bits",
     })
     void unsupportedKeysAreRejectedByName(String algorithm, String option, String size, String named) {
-        TlsFiles files = files(TestCertificates.in(directory).issue("own", algorithm, option, size));
+        TlsFiles files = files(certificates.issue(algorithm + size, algorithm, option, size));
 
         assertThatThrownBy(files::readChanged)
                 .isInstanceOf(IOException.class)
@@ -126,7 +142,7 @@ class TlsFilesTest {
     /** What was read and could not be used is retried, and is not reported as usable meanwhile. */
     @Test
     void filesAreReloadedAfterForget() throws IOException {
-        TlsFiles files = files(TestCertificates.in(directory).issue("own"));
+        TlsFiles files = files(copyOfOwn());
         files.readChanged();
 
         files.forget();
