@@ -60,9 +60,6 @@
     <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
     <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
     <sources.phase>install</sources.phase>
-    <!-- Checking the tests too takes over a minute, so only the profile "lint" does it. -->
-    <error-prone.excluded>generated-sources/protobuf|src/test</error-prone.excluded>
-    <error-prone.checks>-XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</error-prone.checks>
 
     <spring-boot.version>4.1.2</spring-boot.version>
     <spring-cloud-commons.version>5.0.3</spring-cloud-commons.version>
@@ -399,13 +396,8 @@
 
   <profiles>
     <profile>
-      <!-- Static checks come with the tests, so a build without tests stays quick. -->
-      <id>checks</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
+      <!-- Error Prone and NullAway, on sources and tests. They take longer than the compiler itself. -->
+      <id>lint</id>
       <build>
         <plugins>
           <plugin>
@@ -416,7 +408,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(${error-prone.excluded})/.* ${error-prone.checks}</arg>
+                <arg>-Xplugin:ErrorProne -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/protobuf/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EqualsGetClass:OFF -Xep:OperatorPrecedence:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -436,17 +428,15 @@
       </build>
     </profile>
     <profile>
-      <id>lint</id>
+      <!-- For use while editing: leaves out the seeded simulations, and tests that start a node or a Raft log. -->
+      <id>quick</id>
       <properties>
-        <error-prone.excluded>generated-sources/protobuf</error-prone.excluded>
+        <excludedGroups>long,slow</excludedGroups>
       </properties>
     </profile>
     <profile>
       <!-- Only what "mvn test" leaves out: the *IT classes, which start processes. -->
       <id>processes</id>
-      <properties>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -465,7 +455,6 @@
       <properties>
         <groups>long</groups>
         <excludedGroups/>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
         <test.jit/>
         <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.mirror.minutes=3 -Dtests.token.minutes=4</test.bounds>
       </properties>

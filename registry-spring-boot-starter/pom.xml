@@ -135,7 +135,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Writes the configuration metadata for editors. Appended to the processors of the profile "checks". -->
+          <!-- Writes the configuration metadata for editors. Appended to the processors of the profile "lint". -->
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.springframework.boot</groupId>
