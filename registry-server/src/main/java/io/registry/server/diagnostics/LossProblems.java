@@ -19,18 +19,12 @@ public final class LossProblems implements ProblemSource {
     @Override
     public void collect(Consumer<Problem> found) {
         for (RetainedLoss loss : protection.list()) {
-            int lost = loss.lost().size();
             Map<String, ?> values = Map.of(
-                    "service",
-                    loss.service(),
-                    "count",
-                    lost,
-                    "hosts",
-                    loss.addresses(),
-                    "total",
-                    lost + loss.living(),
-                    "seconds",
-                    loss.endsInMillis() / 1000);
+                    "service", loss.service(),
+                    "count", loss.lost().size(),
+                    "hosts", loss.addresses(),
+                    "total", loss.lost().size() + loss.living(),
+                    "seconds", loss.endsInMillis() / 1000);
             found.accept(
                     Reason.LOSS_HELD.warning(loss.service().toString(), values).since(loss.sinceMillis()));
         }

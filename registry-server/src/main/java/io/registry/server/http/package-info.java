@@ -1,4 +1,4 @@
-/** The common parts of the HTTP API: route table, dialects, authorization, parameters, responses and errors. */
+/** The toolkit of all HTTP features: route table, dialects, authorization, parameters, responses and errors. */
 @NullMarked
 package io.registry.server.http;
 

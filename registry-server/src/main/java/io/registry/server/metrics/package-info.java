@@ -1,4 +1,4 @@
-/** Metrics that keep state of their own: push latencies, and gauges that follow the membership. */
+/** Registers meters with Micrometer: those of the core, of pushes, and gauges that follow the membership. */
 @NullMarked
 package io.registry.server.metrics;
 

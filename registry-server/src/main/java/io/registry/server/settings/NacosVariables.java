@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Translates the variables and files of Nacos's images into settings. A setting that the operator has given is left
  * alone. {@link NacosSettings} warns of what remains unused.
  */
-public final class NacosVariables {
+final class NacosVariables {
 
     /** The image has it in {@code BASE_DIR}, as those of Nacos do. */
-    public static final String HOME = "/home/nacos";
+    static final String HOME = "/home/nacos";
 
     /** Files of Nacos's own properties. */
     static final List<String> PROPERTY_FILES =

@@ -77,7 +77,7 @@ public record RegistryProperties(
         Optional<ExtraPort> eureka,
         boolean rehearsal) {
 
-    public static final int PORT = 8848;
+    static final int PORT = 8848;
     private static final int SDK_OFFSET = 1000;
     private static final int CLUSTER_OFFSET = 1001;
     private static final int RAFT_OFFSET = -1000;

@@ -139,7 +139,7 @@ public final class Settings {
     }
 
     /** Collects the given properties, as if from one file. */
-    public static Settings of(Map<String, String> properties) {
+    static Settings of(Map<String, String> properties) {
         Settings settings = new Settings();
         properties.forEach((name, value) -> settings.add(new Given(name, value, value, "properties", 0), false));
         return settings;
@@ -589,7 +589,7 @@ public final class Settings {
     }
 
     /** The names that were read, in order, with their defaults as an operator would write them. */
-    public Map<String, String> standards() {
+    Map<String, String> standards() {
         return Collections.unmodifiableMap(read);
     }
 

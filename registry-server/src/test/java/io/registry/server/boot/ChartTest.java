@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** Renders the Helm chart. {@link DeploymentTest} holds the plain manifest against the server. */
+/** Renders the Helm chart. {@code DeploymentTest} holds the plain manifest against the server. */
 class ChartTest {
 
     private static final String CHART = "../docker/chart";

@@ -3,8 +3,6 @@ package io.registry.server.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.settings.RegistryProperties;
-import io.registry.server.settings.Settings;
 import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCertificates;
@@ -16,7 +14,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,13 +75,6 @@ class ExtraPortTest {
                     .hasMessageContaining(
                             "not started: registry.probes.port: " + taken.getLocalPort() + " cannot be opened: ");
         }
-    }
-
-    @Test
-    void differsFromAllOtherPorts() {
-        assertThatThrownBy(() -> RegistryProperties.read(Settings.of(Map.of("registry.probes.port", "9848"))))
-                .hasMessage("registry.probes.port: 9848 (expected: another port than registry.grpc.sdk-port; from"
-                        + " properties)");
     }
 
     private static String get(SocketFactory sockets, int port, String target) throws IOException {

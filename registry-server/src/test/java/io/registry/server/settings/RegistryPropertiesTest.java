@@ -210,6 +210,13 @@ class RegistryPropertiesTest {
     }
 
     @Test
+    void probePortMustDifferFromOtherPorts() {
+        assertThatThrownBy(() -> read(Map.of("registry.probes.port", "9848")))
+                .hasMessage("registry.probes.port: 9848 (expected: another port than registry.grpc.sdk-port; from"
+                        + " properties)");
+    }
+
+    @Test
     void theFileBesideTheDataLocatesMembersUnlessSomethingElseDoes(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("cluster.conf"), "127.0.0.1\nb:2848\n");
         Map<String, String> given =

@@ -1,6 +1,6 @@
 /**
- * The members of the cluster: how they are found, and the calls between them. Knows neither how membership is agreed nor
- * how messages are transported.
+ * The members of the cluster: how they are found, the calls between them, and the problems that they report. Knows
+ * neither how membership is agreed nor how messages are transported.
  */
 @NullMarked
 package io.registry.server.core.member;

@@ -106,7 +106,7 @@ public final class TomcatProtocol extends Http11NioProtocol {
         };
     }
 
-    /** Admits bytes above 127, which Tomcat passes as negative. {@link Params} checks that they are UTF-8. */
+    /** Admits bytes above 127, which Tomcat passes as negative. {@code Params} checks that they are UTF-8. */
     private static final class NonAsciiParser extends HttpParser {
 
         NonAsciiParser(String relaxedPathChars, String relaxedQueryChars) {

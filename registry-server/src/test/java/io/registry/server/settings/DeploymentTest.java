@@ -1,11 +1,7 @@
-package io.registry.server.boot;
+package io.registry.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.settings.Machine;
-import io.registry.server.settings.NacosVariables;
-import io.registry.server.settings.RegistryProperties;
-import io.registry.server.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
