@@ -5,8 +5,10 @@ import io.registry.api.text.SavedText;
 import io.registry.spring.EntryText.Document;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -89,6 +91,7 @@ final class EntryParser {
             documents.add(0, Document.EMPTY);
         }
         documents.forEach(document -> check(location, document, state.get().text()));
+        checkPlaceholders(location, documents);
         return new EntryText(state.get(), List.copyOf(documents));
     }
 
@@ -194,6 +197,17 @@ final class EntryParser {
             if (SETS_PROFILES.matcher(name).matches() && (location.profileSpecific() || document.isConditional())) {
                 throw new MalformedEntryException(location, name, "only in documents that apply to all profiles");
             }
+        }
+    }
+
+    /** Spring resolves some values while it imports, before all sources can be checked together. */
+    private static void checkPlaceholders(ImportLocation location, List<Document> documents) {
+        Deque<PropertySource<?>> sources = new ArrayDeque<>();
+        documents.forEach(document -> sources.addFirst(document.properties()));
+        try {
+            PropertyValues.of(sources).checkPlaceholders();
+        } catch (Placeholders.LimitException e) {
+            throw new MalformedEntryException(location, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -43,10 +43,13 @@ record Hold(Reason reason, String detail, boolean passing) {
                 detail.append(" property=").append(binding.getName());
             } else if (cause instanceof BeanCreationException creation && creation.getBeanName() != null) {
                 detail.append(" bean=").append(creation.getBeanName());
-            } else if (cause instanceof MalformedEntryException || cause instanceof ConfigDataNotFoundException) {
+            } else if (cause instanceof MalformedEntryException
+                    || cause instanceof Placeholders.LimitException
+                    || cause instanceof ConfigDataNotFoundException) {
                 detail.append(' ').append(cause.getMessage());
             }
             badValue |= cause instanceof BindException
+                    || cause instanceof Placeholders.LimitException
                     || cause instanceof TypeMismatchException
                     || cause instanceof PlaceholderResolutionException;
         }

@@ -70,6 +70,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     /** Called before the context has any bean. */
     static void attach(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         imports.log();
+        PropertyValues.of(context.getEnvironment().getPropertySources()).checkPlaceholders();
         imports.checkSettings(context.getEnvironment());
         if (imports.isEnabled()) {
             ImportRefresh refresh = new ImportRefresh(imports, files, context);

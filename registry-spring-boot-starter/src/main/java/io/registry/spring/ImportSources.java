@@ -55,6 +55,7 @@ final class ImportSources {
         ConfigurableEnvironment environment = context.getEnvironment();
         List<PropertySource<?>> next = new ArrayList<>(current);
         changed.forEach(entry -> replaceDocuments(next, entry, environment));
+        PropertyValues.of(next).checkPlaceholders();
         if (!importsOf(next).equals(importsOf(current))) {
             imports.entries().forEach(ImportedEntry::unnamed);
             List<PropertySource<?>> loaded = files.reload(environment);
@@ -65,6 +66,7 @@ final class ImportSources {
             int first = (int) next.stream().takeWhile(outdated.negate()).count();
             next.removeIf(outdated);
             next.addAll(first, loaded);
+            PropertyValues.of(next).checkPlaceholders();
         }
         MutablePropertySources sources = new MutablePropertySources();
         next.forEach(sources::addLast);
@@ -117,7 +119,7 @@ final class ImportSources {
 
     /** Lists the imports. If an entry has one, the documents count too: a new one may rank above what is imported. */
     private static List<String> importsOf(List<PropertySource<?>> sources) {
-        PropertyValues values = PropertyValues.of(sources);
+        Placeholders placeholders = PropertyValues.of(sources).placeholders();
         List<String> found = new ArrayList<>();
         boolean nested = false;
         for (PropertySource<?> source : sources) {
@@ -127,7 +129,8 @@ final class ImportSources {
                                     .map(index -> IMPORT + "[" + index + "]")
                                     .takeWhile(source::containsProperty))
                     .filter(key -> source instanceof EnumerablePropertySource && source.containsProperty(key))
-                    .map(key -> source.getName() + "=" + values.resolve(String.valueOf(source.getProperty(key))))
+                    .map(key ->
+                            source.getName() + "=" + placeholders.resolve(key, String.valueOf(source.getProperty(key))))
                     .toList();
             found.addAll(locations);
             nested |= source instanceof Source && !locations.isEmpty();

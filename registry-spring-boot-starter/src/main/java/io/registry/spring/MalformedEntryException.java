@@ -4,6 +4,10 @@ package io.registry.spring;
 final class MalformedEntryException extends RuntimeException {
 
     MalformedEntryException(ImportLocation location, String found, String expected) {
-        super(location.name() + ": " + found + " (expected: " + expected + ")");
+        this(location, found + " (expected: " + expected + ")");
+    }
+
+    MalformedEntryException(ImportLocation location, String problem) {
+        super(location.name() + ": " + problem);
     }
 }

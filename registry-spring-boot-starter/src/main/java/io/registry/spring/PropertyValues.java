@@ -12,14 +12,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ObjectUtils;
-import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
  * The values that some property sources give, for finding out what a change affects.
@@ -27,9 +25,6 @@ import org.springframework.util.PropertyPlaceholderHelper;
  * <p><b>Threading</b>: immutable after construction.
  */
 final class PropertyValues {
-
-    private static final PropertyPlaceholderHelper PLACEHOLDERS =
-            new PropertyPlaceholderHelper("${", "}", ":", '\\', true);
 
     /**
      * A value.
@@ -90,29 +85,35 @@ final class PropertyValues {
         return values.values().stream().anyMatch(value -> value.text.startsWith(prefix));
     }
 
-    /** Replaces placeholders, except those such as <code>${random.int}</code>, which would differ each time. */
-    String resolve(String text) {
-        try {
-            return PLACEHOLDERS.replacePlaceholders(text, key -> {
-                Value exact = values.get(key);
-                return exact != null ? exact.text : byName.get(name(key));
-            });
-        } catch (IllegalArgumentException circular) {
-            // Spring reports it to whoever reads the value.
-            return text;
-        }
+    /** Returns a resolver that leaves those such as <code>${random.int}</code>, which would differ each time. */
+    Placeholders placeholders() {
+        return new Placeholders(key -> {
+            // Spring Boot takes a name in canonical form from the first source that has it in any spelling.
+            Value exact = ConfigurationPropertyName.isValid(key) ? null : values.get(key);
+            return exact != null ? exact.text : byName.get(name(key));
+        });
     }
 
-    private @Nullable Value resolved(String key) {
-        Value value = values.get(key);
-        return value == null ? null : new Value(resolve(value.text), value.source);
+    /** Throws {@link Placeholders.LimitException} if Spring must not be given these values. */
+    void checkPlaceholders() {
+        var unused = resolved();
+    }
+
+    private Map<String, Value> resolved() {
+        Placeholders placeholders = placeholders();
+        Map<String, Value> resolved = new HashMap<>();
+        values.forEach(
+                (key, value) -> resolved.put(key, new Value(placeholders.resolve(key, value.text), value.source)));
+        return resolved;
     }
 
     Changes since(PropertyValues before) {
+        Map<String, Value> oldValues = before.resolved();
+        Map<String, Value> newValues = resolved();
         Set<String> keys = new TreeSet<>();
         Stream.concat(before.values.keySet().stream(), values.keySet().stream())
                 .distinct()
-                .filter(key -> !Objects.equals(before.resolved(key), resolved(key)))
+                .filter(key -> !Objects.equals(oldValues.get(key), newValues.get(key)))
                 .forEach(keys::add);
         Set<ConfigurationPropertyName> names = new HashSet<>();
         keys.forEach(key -> names.add(name(key)));

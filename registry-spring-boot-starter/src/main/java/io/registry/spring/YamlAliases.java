@@ -19,6 +19,9 @@ final class YamlAliases {
 
     static final int NODES_MAX = 100_000;
 
+    /** A long scalar counts as many nodes, since each of its aliases is scanned and compared. */
+    private static final int CHARACTERS_PER_NODE = 100;
+
     private record Open(@Nullable String anchor, long nodesBefore) {}
 
     private YamlAliases() {}
@@ -37,8 +40,12 @@ final class YamlAliases {
                 if (expanded > NODES_MAX) {
                     return true;
                 }
-            } else if (event instanceof ScalarEvent) {
-                written++;
+            } else if (event instanceof ScalarEvent scalar) {
+                long size = 1L + scalar.getValue().length() / CHARACTERS_PER_NODE;
+                written += size;
+                if (scalar.getAnchor() != null) {
+                    sizes.put(scalar.getAnchor(), size);
+                }
             } else if (event instanceof CollectionStartEvent start) {
                 open.push(new Open(start.getAnchor(), written + expanded));
                 written++;

@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import static io.registry.spring.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -288,5 +291,48 @@ class RefreshReachIT extends WithImports {
 
         await("an outcome", () -> !app.heldBack().equals("nothing") || app.shop().limit != 1);
         assertThat(app.heldBack()).contains("malformed", "aliases");
+    }
+
+    private static String doubling(String keys, String named) {
+        return IntStream.rangeClosed(1, 60)
+                .mapToObj(level -> keys + level + "=" + ("${" + named + (level - 1) + ":}").repeat(2) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void placeholdersThatExpandTooFarAreMalformedAlsoAtARestart() {
+        App app = startWith(Global.class, "shop.limit=1");
+
+        publish(ORDERS, doubling("a", "a") + "spring.config.import=${a60}");
+
+        app.awaitHeldBack("malformed: registry:DEFAULT_GROUP/orders.properties: placeholders");
+        stop(app, ORDERS, "shop.limit=1");
+        assertThat(start("registry:" + ORDERS).shop().limit).isEqualTo(1);
+    }
+
+    @Test
+    void placeholdersThatExpandTooFarAcrossEntriesAreRejectedUntilEitherChanges() {
+        String imports = "registry:shared.properties,optional:registry:" + ORDERS;
+        publish("shared.properties", doubling("a", "b"));
+        App app = start(imports);
+
+        publish(ORDERS, doubling("b", "a") + "shop.limit=2${b60}");
+
+        app.awaitHeldBack("rejected");
+        assertThat(app.heldBack()).contains("placeholders that expand too far");
+        assertThatThrownBy(() -> start(imports)).hasMessageContaining("placeholders that expand too far");
+        publish("shared.properties", "other=1");
+        await("applied", () -> app.shop().limit == 2);
+    }
+
+    @Test
+    void aPlaceholderFollowsAnOverrideInAnotherSpelling() {
+        String base = "max-size=1\nshop.limit=${max-size}\n#---\n";
+        App app = startWith(Global.class, base + "maxSize=2");
+        assertThat(app.shop().limit).isEqualTo(2);
+
+        change(app, base + "maxSize=3");
+
+        assertThat(app.shop().limit).isEqualTo(3);
     }
 }
