@@ -122,8 +122,7 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
         } else if (event instanceof ApplicationContextInitializedEvent initialized) {
             PREPARING.remove();
             ConfigurableApplicationContext context = initialized.getApplicationContext();
-            if (context.getEnvironment().getPropertySources().stream()
-                    .anyMatch(source -> source.getName().startsWith(ImportLocation.PREFIX))) {
+            if (context.getEnvironment().getPropertySources().stream().anyMatch(ImportedEntry.Source::isDocument)) {
                 slotOf(event).ifPresent(slot -> attach(slot, context));
             }
         } else if (event instanceof ApplicationFailedEvent) {

@@ -24,6 +24,7 @@ final class ImportChange {
 
     private final Imports imports;
     private final ImportSources sources;
+    private final Environments environments;
 
     /** Null without spring-cloud-context, and with {@code spring.cloud.refresh.enabled=false}. */
     private volatile @Nullable BeanRefresh beans;
@@ -33,9 +34,11 @@ final class ImportChange {
     private List<String> restartNeeded = List.of();
 
     /** Called before the context has any bean. */
-    ImportChange(Imports imports, ImportSources sources, ConfigurableApplicationContext context) {
+    ImportChange(
+            Imports imports, ImportSources sources, Environments environments, ConfigurableApplicationContext context) {
         this.imports = imports;
         this.sources = sources;
+        this.environments = environments;
         if (SpringCloud.PRESENT) {
             context.addBeanFactoryPostProcessor(factory -> beans = BeanRefresh.install(context));
         }
@@ -59,7 +62,7 @@ final class ImportChange {
         Optional<Hold> hold;
         try {
             hold = apply(texts.keySet(), old.values());
-        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+        } catch (RuntimeException | Error e) {
             hold = Optional.of(Hold.rejected(e, true));
         }
         if (hold.isPresent()) {
@@ -83,8 +86,17 @@ final class ImportChange {
         if (changes.keys().stream().anyMatch(key -> key.startsWith("spring.profiles."))) {
             return Optional.of(new Hold(Hold.Reason.PROFILES, "spring.profiles.* changes only with a restart", false));
         }
-        Runnable forth = () -> sources.install(before, after);
-        Runnable back = () -> sources.install(after, before);
+        if (changes.keys().stream().anyMatch(key -> key.startsWith(Jasypt.SETTINGS))) {
+            return Optional.of(
+                    new Hold(Hold.Reason.REJECTED, Jasypt.SETTINGS + "* changes only with a restart", false));
+        }
+        Optional<String> unreadable =
+                changes.keys().stream().filter(newValues::isUnreadable).findFirst();
+        if (unreadable.isPresent()) {
+            return Optional.of(new Hold(Hold.Reason.REJECTED, "cannot read or decrypt " + unreadable.get(), true));
+        }
+        Runnable forth = () -> environments.install(before, after);
+        Runnable back = () -> environments.install(after, before);
         BeanRefresh refresh = beans;
         if (refresh == null || changes.names().isEmpty()) {
             forth.run();
@@ -93,7 +105,7 @@ final class ImportChange {
         refresh.run(changes, forth, back);
         try {
             refresh.announce(changes);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             takeBack(refresh, changes, back);
             // Each new attempt would show the values to callers again.
             return Optional.of(Hold.rejected(e, false));
@@ -113,7 +125,7 @@ final class ImportChange {
         try {
             refresh.run(changes, back, () -> {});
             refresh.announce(changes);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             log.error(
                     "cannot refresh the beans with the old values: {}",
                     Hold.rejected(e, false).detail());

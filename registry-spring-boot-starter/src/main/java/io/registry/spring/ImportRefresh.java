@@ -37,6 +37,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(ImportRefresh.class);
 
+    private static final String STATUS_BEAN = "registryImportStatus";
     private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(15);
     private static final Duration CHANGE_AWAITED = Duration.ofSeconds(30);
     private static final long RETRY_MIN_SECONDS = 1;
@@ -47,6 +48,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     private final Imports imports;
     private final ConfigurableApplicationContext context;
     private final ImportSources sources;
+    private final Environments environments;
     private final ImportChange change;
     private final ImportStatus status;
     private final ScheduledThreadPoolExecutor thread = Timers.named("registry-config-refresh");
@@ -62,7 +64,8 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
         this.imports = imports;
         this.context = context;
         this.sources = new ImportSources(imports, files, context);
-        this.change = new ImportChange(imports, sources, context);
+        this.environments = new Environments(context.getEnvironment());
+        this.change = new ImportChange(imports, sources, environments, context);
         this.status = new ImportStatus(imports.service());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -75,7 +78,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
         if (imports.isEnabled()) {
             ImportRefresh refresh = new ImportRefresh(imports, files, context);
             context.addApplicationListener(refresh);
-            context.getBeanFactory().registerSingleton("registryImportStatus", refresh.status);
+            context.getBeanFactory().registerSingleton(STATUS_BEAN, refresh.status);
         } else {
             log.info("importing nothing from the registry, since registry.client.enabled is false");
         }
@@ -85,8 +88,11 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     public void onApplicationEvent(ApplicationEvent event) {
         if (event.getSource() != context) {
             if (event instanceof ContextRefreshedEvent
-                    && event.getSource() instanceof ConfigurableApplicationContext child) {
-                sources.adopt(child.getEnvironment());
+                    && event.getSource() instanceof ConfigurableApplicationContext child
+                    // A child with imports of its own follows them itself.
+                    && child.containsBean(STATUS_BEAN)
+                    && status.equals(child.getBean(STATUS_BEAN))) {
+                environments.adopt(child.getEnvironment());
             }
             return;
         }

@@ -15,7 +15,7 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Computes the property sources that a start with the entries' texts would give, and puts them into the environment.
+ * Computes the property sources that a start with the entries' texts would give.
  * All lists run from the highest precedence to the lowest.
  *
  * <p><b>Threading</b>: one change at a time.
@@ -27,7 +27,6 @@ final class ImportSources {
     private final Imports imports;
     private final ApplicationFiles files;
     private final ConfigurableApplicationContext context;
-    private final ChildEnvironments children = new ChildEnvironments();
 
     ImportSources(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         this.imports = imports;
@@ -37,11 +36,6 @@ final class ImportSources {
 
     List<PropertySource<?>> current() {
         return context.getEnvironment().getPropertySources().stream().toList();
-    }
-
-    /** From now on, the environment of a child context gets each change too. */
-    void adopt(ConfigurableEnvironment child) {
-        children.add(child);
     }
 
     boolean isImported(ImportedEntry entry) {
@@ -60,7 +54,7 @@ final class ImportSources {
             imports.entries().forEach(ImportedEntry::unnamed);
             List<PropertySource<?>> loaded = files.reload(environment);
             Predicate<PropertySource<?>> outdated = source -> loaded.contains(source)
-                    || source instanceof Source
+                    || Source.isDocument(source)
                     || source.getName().startsWith("Config resource '")
                     || source.getName().startsWith("Config tree '");
             int first = (int) next.stream().takeWhile(outdated.negate()).count();
@@ -73,6 +67,7 @@ final class ImportSources {
         if (SpringCloud.PRESENT) {
             Decryption.renew(sources, context);
         }
+        Jasypt.wrap(sources, context);
         return sources.stream().toList();
     }
 
@@ -86,7 +81,7 @@ final class ImportSources {
         List<Source> active = documents.stream()
                 .filter(document -> document.getSource().isActive(environment))
                 .toList();
-        sources.removeIf(source -> source instanceof Source old && old.isOf(entry) && !active.contains(old));
+        sources.removeIf(source -> Source.isDocumentOf(entry, source) && !active.contains(source));
         int at = -1;
         for (Source document : active) {
             int present = sources.indexOf(document);
@@ -106,7 +101,7 @@ final class ImportSources {
         PropertySource<?> next = named(document, to);
         return live != null
                 && live != document
-                && next != null
+                && next instanceof Source
                 && next != live
                 && Stream.of(document.getPropertyNames())
                         .anyMatch(key -> !Objects.equals(live.getProperty(key), document.getProperty(key)));
@@ -133,34 +128,11 @@ final class ImportSources {
                             source.getName() + "=" + placeholders.resolve(key, String.valueOf(source.getProperty(key))))
                     .toList();
             found.addAll(locations);
-            nested |= source instanceof Source && !locations.isEmpty();
+            nested |= Source.isDocument(source) && !locations.isEmpty();
         }
         if (nested) {
-            sources.stream().filter(Source.class::isInstance).forEach(source -> found.add(source.getName()));
+            sources.stream().filter(Source::isDocument).forEach(source -> found.add(source.getName()));
         }
         return found;
-    }
-
-    /** Turns one list into the other in the environment, and touches no source that stays. */
-    @SuppressWarnings("ReferenceEquality") // property sources are equal by name
-    void install(List<PropertySource<?>> from, List<PropertySource<?>> to) {
-        MutablePropertySources live = context.getEnvironment().getPropertySources();
-        PropertySource<?> below = null;
-        for (int index = to.size() - 1; index >= 0; index--) {
-            PropertySource<?> source = to.get(index);
-            int at = live.precedenceOf(source);
-            if (at >= 0 && (below == null || at < live.precedenceOf(below))) {
-                if (live.get(source.getName()) != source) {
-                    live.replace(source.getName(), source);
-                }
-            } else if (below == null) {
-                live.addLast(source);
-            } else {
-                live.addBefore(below.getName(), source);
-            }
-            below = source;
-        }
-        from.stream().filter(source -> !to.contains(source)).forEach(source -> live.remove(source.getName()));
-        children.install(from, to);
     }
 }

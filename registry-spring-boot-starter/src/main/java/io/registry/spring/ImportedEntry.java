@@ -8,6 +8,7 @@ import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
 
 /**
  * An imported entry, and the text that the application has of it.
@@ -76,15 +77,20 @@ final class ImportedEntry extends ConfigDataResource {
     /** One document. It never changes, because Spring Boot caches the names of a source while beans are bound. */
     static final class Source extends EnumerablePropertySource<Document> implements OriginLookup<String> {
 
-        private final String entry;
+        private static final String NUMBERED = " (document #";
 
         private Source(ImportLocation location, int index, Document document) {
-            super(location.name() + (index == 0 ? "" : " (document #" + index + ")"), document);
-            this.entry = location.name();
+            super(location.name() + (index == 0 ? "" : NUMBERED + index + ")"), document);
         }
 
-        boolean isOf(ImportedEntry other) {
-            return entry.equals(other.location.name());
+        /** Goes by the name, since another library may have wrapped the source. */
+        static boolean isDocument(PropertySource<?> source) {
+            return source.getName().startsWith(ImportLocation.PREFIX);
+        }
+
+        static boolean isDocumentOf(ImportedEntry entry, PropertySource<?> source) {
+            String name = entry.location.name();
+            return source.getName().equals(name) || source.getName().startsWith(name + NUMBERED);
         }
 
         @Override

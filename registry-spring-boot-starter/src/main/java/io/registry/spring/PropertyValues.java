@@ -26,6 +26,8 @@ import org.springframework.util.ObjectUtils;
  */
 final class PropertyValues {
 
+    private static final String UNREADABLE = "\0unreadable";
+
     /**
      * A value.
      *
@@ -68,8 +70,7 @@ final class PropertyValues {
             composite.getPropertySources().forEach(this::add);
         } else if (source instanceof EnumerablePropertySource<?> listed) {
             for (String spelled : listed.getPropertyNames()) {
-                Object value = source.getProperty(spelled);
-                String text = value instanceof Object[] ? ObjectUtils.nullSafeToString(value) : String.valueOf(value);
+                String text = read(source, spelled);
                 String key = source instanceof SystemEnvironmentPropertySource
                                 && !spelled.contains(".")
                                 && spelled.equals(spelled.toUpperCase(Locale.ROOT))
@@ -79,6 +80,21 @@ final class PropertyValues {
                 byName.putIfAbsent(name(key), text);
             }
         }
+    }
+
+    private static String read(PropertySource<?> source, String key) {
+        try {
+            Object value = source.getProperty(key);
+            return value instanceof Object[] ? ObjectUtils.nullSafeToString(value) : String.valueOf(value);
+        } catch (RuntimeException e) {
+            // An application runs with a value that cannot be decrypted as long as it is overridden or unused.
+            return UNREADABLE;
+        }
+    }
+
+    /** Whether the source that decides a key throws when it is asked for it. */
+    boolean isUnreadable(String key) {
+        return UNREADABLE.equals(byName.get(name(key)));
     }
 
     boolean anyStartsWith(String prefix) {

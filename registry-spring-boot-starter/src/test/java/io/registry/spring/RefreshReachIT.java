@@ -21,6 +21,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.EnvironmentAware;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -334,5 +335,50 @@ class RefreshReachIT extends WithImports {
         change(app, base + "maxSize=3");
 
         assertThat(app.shop().limit).isEqualTo(3);
+    }
+
+    @Test
+    void aChildContextGetsAChangeThatCameDuringItsStart() {
+        App app = startWith(Global.class, "poolSize=1");
+        try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+            child.setParent(app.context());
+            change(app, "poolSize=2");
+            child.refresh();
+            assertThat(new App(child).get("poolSize")).isEqualTo("2");
+
+            change(app, "poolSize=3");
+
+            assertThat(new App(child).get("poolSize")).isEqualTo("3");
+        }
+    }
+
+    @Test
+    void aChildContextFollowsTheOrderOfNestedImports() {
+        publish("a.properties", "winner=a");
+        publish("b.properties", "winner=b");
+        App app = startWith(Global.class, "spring.config.import=registry:a.properties,registry:b.properties");
+        try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+            child.setParent(app.context());
+            child.refresh();
+
+            change(app, "spring.config.import=registry:b.properties,registry:a.properties");
+
+            assertThat(new App(child).get("winner")).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void aChangeIsTakenBackIfAListenerThrowsAnError() {
+        App app = startWith(Global.class, "shop.limit=1");
+        app.context().addApplicationListener(event -> {
+            if (event instanceof EnvironmentChangeEvent && app.shop().limit == 2) {
+                throw new NoClassDefFoundError();
+            }
+        });
+
+        publish(ORDERS, "shop.limit=2");
+
+        app.awaitHeldBack("NoClassDefFoundError");
+        assertThat(app.shop().limit).isEqualTo(1);
     }
 }
