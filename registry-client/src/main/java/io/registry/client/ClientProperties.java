@@ -9,6 +9,7 @@ import io.registry.client.server.ServerAddress;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
@@ -20,8 +21,8 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns properties into options. */
-final class ClientProperties {
+/** The properties that {@link NamingFactory} and {@link ConfigFactory} read. */
+public final class ClientProperties {
 
     private static final Logger log = LoggerFactory.getLogger(ClientProperties.class);
 
@@ -31,56 +32,49 @@ final class ClientProperties {
     /** The prefix of nacos-client's TLS properties. */
     private static final String NACOS_TLS = "nacos.remote.client.rpc.tls.";
 
-    private static final Map<String, BiConsumer<RegistryClient, Entry>> READERS = Map.ofEntries(
-            Map.entry("serverAddr", (client, entry) -> client.serverAddr(entry.value)),
-            Map.entry("namespace", (client, entry) -> client.namespace(entry.value)),
-            Map.entry("contextPath", (client, entry) -> client.contextPath(entry.value)),
-            Map.entry("namingLoadCacheAtStart", (client, entry) -> client.loadCacheAtStart(entry.bool())),
-            Map.entry("namingPushEmptyProtection", (client, entry) -> client.pushEmptyProtection(entry.bool())),
-            Map.entry("namingRequestDomainRetryCount", (client, entry) -> client.singleServerAttempts(entry.integer())),
-            Map.entry(
-                    "namingRequestDomainMaxRetryCount",
+    private static final List<Property> PROPERTIES = List.of(
+            new Property(List.of("serverAddr"), (client, entry) -> client.serverAddr(entry.value)),
+            new Property(List.of("namespace"), (client, entry) -> client.namespace(entry.value)),
+            new Property(List.of("contextPath"), (client, entry) -> client.contextPath(entry.value)),
+            new Property(List.of("namingLoadCacheAtStart"), (client, entry) -> client.loadCacheAtStart(entry.bool())),
+            new Property(
+                    List.of("namingPushEmptyProtection"), (client, entry) -> client.pushEmptyProtection(entry.bool())),
+            new Property(
+                    List.of("namingRequestDomainRetryCount", "namingRequestDomainMaxRetryCount"),
                     (client, entry) -> client.singleServerAttempts(entry.integer())),
-            Map.entry("namingCacheRegistryDir", (client, entry) -> client.cacheDirectory(path(entry.value))),
-            Map.entry("namingRequestTimeout", (client, entry) -> {
-                if (entry.integer() >= 0) {
-                    client.requestTimeout(entry.millis());
-                }
-            }),
-            Map.entry("redoDelayTime", (client, entry) -> client.redoInterval(entry.millis())),
-            Map.entry("appName", (client, entry) -> client.appName(entry.value)),
-            Map.entry("project.name", (client, entry) -> client.appName(entry.value)),
-            Map.entry("nacos.server.grpc.port.offset", (client, entry) -> client.grpcPortOffset(entry.integer())),
-            Map.entry("nacos.remote.client.grpc.timeout", (client, entry) -> client.requestTimeout(entry.millis())),
-            Map.entry("com.alibaba.nacos.client.local.ip", (client, entry) -> client.clientIp(entry.value)),
-            Map.entry("nacos.remote.client.rpc.tls.enable", (client, entry) -> client.tls(entry.bool())),
-            Map.entry("nacos.remote.client.rpc.tls.trustAll", ClientProperties::rejectTrustAll),
-            Map.entry("registry.transport", (client, entry) -> client.transport(entry.transport())),
-            Map.entry("registry.request-timeout", (client, entry) -> client.requestTimeout(entry.millis())),
-            Map.entry("registry.redo-interval", (client, entry) -> client.redoInterval(entry.millis())),
-            Map.entry("registry.cache-directory", (client, entry) -> client.cacheDirectory(path(entry.value))),
-            Map.entry("registry.app-name", (client, entry) -> client.appName(entry.value)),
-            Map.entry("registry.client-ip", (client, entry) -> client.clientIp(entry.value)),
-            Map.entry("registry.max-message-bytes", (client, entry) -> client.maxMessageBytes(entry.integer())),
-            Map.entry("registry.tls", (client, entry) -> client.tls(entry.bool())),
-            Map.entry("registry.grpc-port-offset", (client, entry) -> client.grpcPortOffset(entry.integer())));
-
-    /** Properties that are read in combination with others. */
-    private static final Set<String> READ_ELSEWHERE = Set.of(
-            "username",
-            "password",
-            "endpoint",
-            "endpointPort",
-            "endpointContextPath",
-            "endpointClusterName",
-            "clusterName",
-            "nacos.remote.client.rpc.tls.mutualAuth",
-            "nacos.remote.client.rpc.tls.trustCollectionChainPath",
-            "nacos.remote.client.rpc.tls.certChainFile",
-            "nacos.remote.client.rpc.tls.certPrivateKey",
-            "registry.tls-trust",
-            "registry.tls-certificate",
-            "registry.tls-key");
+            new Property(
+                    List.of("registry.request-timeout", "namingRequestTimeout", "nacos.remote.client.grpc.timeout"),
+                    ClientProperties::requestTimeout),
+            new Property(
+                    List.of("registry.redo-interval", "redoDelayTime"),
+                    (client, entry) -> client.redoInterval(entry.millis())),
+            new Property(
+                    List.of("registry.cache-directory", "namingCacheRegistryDir"),
+                    (client, entry) -> client.cacheDirectory(path(entry.value))),
+            new Property(
+                    List.of("registry.app-name", "project.name", "appName"),
+                    (client, entry) -> client.appName(entry.value)),
+            new Property(
+                    List.of("registry.client-ip", "com.alibaba.nacos.client.local.ip"),
+                    (client, entry) -> client.clientIp(entry.value)),
+            new Property(
+                    List.of("registry.grpc-port-offset", "nacos.server.grpc.port.offset"),
+                    (client, entry) -> client.grpcPortOffset(entry.integer())),
+            new Property(List.of("registry.transport"), (client, entry) -> client.transport(entry.transport())),
+            new Property(
+                    List.of("registry.max-message-bytes"), (client, entry) -> client.maxMessageBytes(entry.integer())),
+            new Property(List.of("registry.tls", NACOS_TLS + "enable"), (client, entry) -> client.tls(entry.bool())),
+            new Property(List.of(NACOS_TLS + "trustAll"), ClientProperties::rejectTrustAll),
+            Property.combined(NACOS_TLS + "mutualAuth"),
+            Property.combined("registry.tls-trust", NACOS_TLS + "trustCollectionChainPath"),
+            Property.combined("registry.tls-certificate", NACOS_TLS + "certChainFile"),
+            Property.combined("registry.tls-key", NACOS_TLS + "certPrivateKey"),
+            Property.combined("username"),
+            Property.combined("password"),
+            Property.combined("endpoint"),
+            Property.combined("endpointPort"),
+            Property.combined("endpointContextPath"),
+            Property.combined("endpointClusterName", "clusterName"));
 
     /** Properties that nacos-client users set as system properties. */
     private static final Set<String> SYSTEM_PROPERTIES = Set.of(
@@ -104,6 +98,14 @@ final class ClientProperties {
             "endpointContextPath",
             "endpointClusterName",
             "clusterName");
+
+    private record Property(List<String> names, BiConsumer<RegistryClient, Entry> reader) {
+
+        /** One that is read in combination with others. */
+        static Property combined(String... names) {
+            return new Property(List.of(names), (client, entry) -> {});
+        }
+    }
 
     private record Entry(String name, String value) {
 
@@ -137,6 +139,11 @@ final class ClientProperties {
     }
 
     private ClientProperties() {}
+
+    /** Returns one list for each property, with all of its case-sensitive names, for frameworks that pass them on. */
+    public static List<List<String>> names() {
+        return PROPERTIES.stream().map(Property::names).toList();
+    }
 
     static RegistryClient read(Properties given, Properties process) {
         RegistryClient client = RegistryClient.builder();
@@ -182,7 +189,7 @@ final class ClientProperties {
     }
 
     private static boolean isKnown(String name) {
-        return READERS.containsKey(name) || READ_ELSEWHERE.contains(name);
+        return PROPERTIES.stream().anyMatch(property -> property.names.contains(name));
     }
 
     /** A password is taken as it is. A path is left to {@link #path}. */
@@ -213,9 +220,17 @@ final class ClientProperties {
     }
 
     private static void apply(RegistryClient client, String name, String value) {
-        BiConsumer<RegistryClient, Entry> reader = READERS.get(name);
-        if (reader != null && !value.isEmpty()) {
-            reader.accept(client, new Entry(name, value));
+        for (Property property : PROPERTIES) {
+            if (property.names.contains(name) && !value.isEmpty()) {
+                property.reader.accept(client, new Entry(name, value));
+            }
+        }
+    }
+
+    /** As in nacos-client, a negative namingRequestTimeout counts as unset. */
+    private static void requestTimeout(RegistryClient client, Entry entry) {
+        if (entry.integer() >= 0 || !entry.name.equals("namingRequestTimeout")) {
+            client.requestTimeout(entry.millis());
         }
     }
 

@@ -3,6 +3,7 @@ package io.registry.spring;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.text.Hosts;
 import io.registry.api.text.TypedText;
+import io.registry.client.ClientProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -30,6 +32,10 @@ final class ClientSettings {
 
     private static final String PREFIX = "registry.client.";
     private static final String RAW = PREFIX + "properties.";
+
+    /** The prefix of the client's own names, which it checks itself. */
+    private static final String OWN = "registry.";
+
     private static final Pattern ENDPOINT = Pattern.compile("(.+?)(?::(\\d{1,5}))?");
     private static final int PORT_MAX = 65_535;
     private static final Duration DURATION_MIN = Duration.ofMillis(100);
@@ -43,8 +49,7 @@ final class ClientSettings {
         new TreeMap<>(client.properties()).forEach(this::raw);
         String application =
                 binder.bind("spring.application.name", String.class).orElse("");
-        if (!application.isBlank()
-                && ClientPropertyNames.synonyms("project.name").noneMatch(merged::containsKey)) {
+        if (!application.isBlank() && synonyms("project.name").noneMatch(merged::containsKey)) {
             merged.put("project.name", application);
         }
         overridable("namespace", "namespace", client.namespace());
@@ -89,7 +94,7 @@ final class ClientSettings {
     }
 
     private void raw(String key, String value) {
-        String name = ClientPropertyNames.spelling(key).orElse(null);
+        String name = spelling(key).orElse(null);
         if (name == null) {
             log.warn("ignoring a property that the client does not have: {}{}", RAW, key);
             return;
@@ -98,6 +103,31 @@ final class ClientSettings {
         if (earlier != null && !earlier.equals(value)) {
             throw invalid(RAW + key, "a second value for " + name, "one value for all spellings");
         }
+    }
+
+    /**
+     * Returns the client's spelling of a key; empty if the client would ignore it. The key of an environment variable
+     * arrives in lower case, with dots for underscores.
+     */
+    static Optional<String> spelling(String key) {
+        return ClientProperties.names().stream()
+                .flatMap(List::stream)
+                .filter(name -> uniform(name).equals(uniform(key)))
+                .findFirst()
+                .or(() -> key.startsWith(OWN)
+                        ? Optional.of(OWN + key.substring(OWN.length()).replace('.', '-'))
+                        : Optional.empty());
+    }
+
+    /** Returns all names of the property with the given name. */
+    private static Stream<String> synonyms(String name) {
+        return ClientProperties.names().stream()
+                .filter(names -> names.contains(name))
+                .flatMap(List::stream);
+    }
+
+    private static String uniform(String name) {
+        return name.replaceAll("[._-]", "").toLowerCase(Locale.ROOT);
     }
 
     private void login(RegistryClientProperties client) {
@@ -157,8 +187,7 @@ final class ClientSettings {
         typed("tls.trust", "registry.tls-trust", tls.trust());
         typed("tls.certificate", "registry.tls-certificate", tls.certificate());
         typed("tls.key", "registry.tls-key", tls.key());
-        boolean off = ClientPropertyNames.synonyms("registry.tls")
-                .anyMatch(name -> value(name).equalsIgnoreCase("false"));
+        boolean off = synonyms("registry.tls").anyMatch(name -> value(name).equalsIgnoreCase("false"));
         for (String file : List.of("trust", "certificate", "key")) {
             String path = value("registry.tls-" + file);
             if (off && !path.isEmpty() && (isSet("tls.enabled") || isSet("tls." + file))) {
@@ -186,7 +215,7 @@ final class ClientSettings {
             return;
         }
         String text = value.toString().strip();
-        ClientPropertyNames.synonyms(name).forEach(synonym -> {
+        synonyms(name).forEach(synonym -> {
             String other = value(synonym);
             if (!other.isEmpty() && !(value instanceof Boolean ? other.equalsIgnoreCase(text) : other.equals(text))) {
                 throw invalid(

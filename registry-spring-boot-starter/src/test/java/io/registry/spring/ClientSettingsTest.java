@@ -142,7 +142,7 @@ class ClientSettingsTest {
 
         assertThat(names)
                 .hasSizeGreaterThan(30)
-                .allSatisfy(name -> assertThat(ClientPropertyNames.spelling(
+                .allSatisfy(name -> assertThat(ClientSettings.spelling(
                                 name.toLowerCase(Locale.ROOT).replace('-', '.')))
                         .contains(name));
     }
