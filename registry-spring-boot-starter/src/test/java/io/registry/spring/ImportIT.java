@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import static io.registry.spring.Applications.await;
+import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

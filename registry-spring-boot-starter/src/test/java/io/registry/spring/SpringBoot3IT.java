@@ -1,12 +1,12 @@
 package io.registry.spring;
 
+import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
-import io.registry.junit.RegistryExtension;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,9 +39,6 @@ class SpringBoot3IT {
     private static final Pattern OWN = Pattern.compile(
             ".*(/classes|/test-classes|/registry-[^/]*\\.jar|/io/(grpc|perfmark)/.*|/com/google/.*|/org/jspecify/.*"
                     + "|/tools/jackson/core/jackson-core/.*)");
-
-    @RegisterExtension
-    static final RegistryExtension SERVER = RegistryExtension.create();
 
     /** Runs in a process of its own. */
     static final class Main {
@@ -119,6 +115,7 @@ class SpringBoot3IT {
                 output,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 classPath,
                 Main.class.getName(),

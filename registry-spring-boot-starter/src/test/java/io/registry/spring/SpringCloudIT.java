@@ -1,11 +1,11 @@
 package io.registry.spring;
 
+import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import de.codecentric.boot.admin.server.config.EnableAdminServer;
 import io.registry.api.NamingService;
-import io.registry.junit.RegistryExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,7 +16,6 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
@@ -35,9 +34,6 @@ import org.springframework.web.client.RestClientException;
 
 /** What applications have of Spring Cloud and its neighbours works with this registry, on its defaults. */
 class SpringCloudIT {
-
-    @RegisterExtension
-    static final RegistryExtension SERVER = RegistryExtension.create();
 
     private final Applications applications = new Applications(SERVER.serverAddr());
 

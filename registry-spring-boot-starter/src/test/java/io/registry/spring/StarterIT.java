@@ -1,5 +1,6 @@
 package io.registry.spring;
 
+import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
-import io.registry.junit.RegistryExtension;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -43,9 +43,6 @@ import org.springframework.web.client.RestClient;
 class StarterIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
-
-    @RegisterExtension
-    static final RegistryExtension SERVER = RegistryExtension.create();
 
     @RegisterExtension
     final Contexts contexts = new Contexts();

@@ -1,10 +1,10 @@
 package io.registry.spring;
 
 import static io.registry.spring.Applications.await;
+import static io.registry.spring.SharedRegistry.SERVER;
 
 import io.registry.api.ConfigService;
 import io.registry.client.RegistryClient;
-import io.registry.junit.RegistryExtension;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,9 +41,6 @@ import org.springframework.core.env.StandardEnvironment;
 abstract class WithImports {
 
     private static final AtomicInteger NUMBER = new AtomicInteger();
-
-    @RegisterExtension
-    static final RegistryExtension SERVER = RegistryExtension.create();
 
     @RegisterExtension
     final Logs logs = new Logs();

@@ -1,15 +1,14 @@
 package io.registry.spring.outage;
 
+import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.registry.junit.Registry;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,41 +22,34 @@ class OutageIT {
     /** So few that lookups which wait for the registry would soon hold them all. */
     private static final String[] FEW_THREADS = {"server.tomcat.threads.max=4", "server.tomcat.threads.min-spare=4"};
 
-    private static final Registry REGISTRY = Registry.started();
-
-    @BeforeEach
+    @AfterEach
     void mend() {
-        REGISTRY.mend();
-    }
-
-    @AfterAll
-    static void stop() {
-        REGISTRY.close();
+        SERVER.mend();
     }
 
     @ParameterizedTest
     @EnumSource
     void cachedRoutesOutlastTheRegistry(Kind kind, @TempDir Path cache) throws Exception {
-        try (Provider provider = new Provider(REGISTRY.serverAddr(), cache.resolve("provider"))) {
+        try (Provider provider = new Provider(SERVER.serverAddr(), cache.resolve("provider"))) {
             provider.register("stock");
-            REGISTRY.cut();
+            SERVER.cut();
 
-            try (Consumer consumer = new Consumer(kind, REGISTRY.serverAddr(), cache, FEW_THREADS)) {
+            try (Consumer consumer = new Consumer(kind, SERVER.serverAddr(), cache, FEW_THREADS)) {
                 assertHealthy(consumer);
-                REGISTRY.mend();
+                SERVER.mend();
                 until("stock is routed", () -> consumer.get("/stock/").statusCode() == 200 && consumer.isConnected());
 
-                REGISTRY.cut();
+                SERVER.cut();
                 assertServesDuringUncachedCalls(consumer);
                 assertHealthy(consumer);
             }
 
-            try (Consumer restarted = new Consumer(kind, REGISTRY.serverAddr(), cache)) {
+            try (Consumer restarted = new Consumer(kind, SERVER.serverAddr(), cache)) {
                 assertThat(restarted.get("/stock/").statusCode())
                         .as("from the disk cache")
                         .isEqualTo(200);
 
-                REGISTRY.mend();
+                SERVER.mend();
                 provider.register("unused");
                 until("unused is routed", () -> restarted.get("/unused/").statusCode() == 200);
             }
