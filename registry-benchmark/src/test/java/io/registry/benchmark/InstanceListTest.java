@@ -36,7 +36,7 @@ class InstanceListTest {
     }
 
     @Test
-    void whatIsNoListIsNotTakenForAnEmptyOne() {
+    void aResponseWithoutAListFailsTheScan() {
         assertThatThrownBy(() -> scan("{\"resultCode\":200}")).hasMessage("a list of instances has no lastRefTime");
     }
 

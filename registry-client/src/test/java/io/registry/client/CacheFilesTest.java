@@ -137,7 +137,7 @@ class CacheFilesTest {
     }
 
     @Test
-    void filesOfTheFirstReleaseBelongToWhoReadsThem() throws IOException {
+    void legacyCacheFilesMigrateToTheFirstRegistryThatReadsThem() throws IOException {
         Path before = Files.createDirectories(directory.resolve("public"));
         Files.writeString(before.resolve("DEFAULT_GROUP%40%40orders"), OF_FIRST_RELEASE);
         one.close();

@@ -29,7 +29,7 @@ class ClientPropertiesTest {
     }
 
     @Test
-    void defaultsAreThese() {
+    void unsetPropertiesHaveTheirDefaults() {
         assertThat(read("serverAddr", "h", "registry.client-ip", "1.2.3.4"))
                 .isEqualTo(new ClientOptions(
                         List.of(new ServerAddress("http", "h", 8848)),
@@ -53,7 +53,7 @@ class ClientPropertiesTest {
     }
 
     @Test
-    void certificatesOfTheProtocolsClientCountWhereItsTlsIsOn() {
+    void nacosCertificatePropertiesApplyOnlyWithNacosTlsEnabled() {
         String[] files = {
             "serverAddr", "h",
             "nacos.remote.client.rpc.tls.trustCollectionChainPath", "ca.pem",
@@ -81,7 +81,7 @@ class ClientPropertiesTest {
     }
 
     @Test
-    void namesOfTheProtocolsClientAreRead() {
+    void nacosPropertyNamesAreRead() {
         assertThat(read(
                         "serverAddr", "a:1,b:2",
                         "namespace", "dev",
@@ -120,7 +120,7 @@ class ClientPropertiesTest {
     }
 
     @Test
-    void propertiesOfTheProcessGiveWayToThoseOfTheClient() {
+    void clientPropertiesOverrideSystemProperties() {
         Properties process = properties("nacos.server.grpc.port.offset", "7", "project.name", "process");
 
         ClientOptions options = ClientProperties.read(properties("serverAddr", "h", "project.name", "client"), process)
@@ -138,7 +138,7 @@ class ClientPropertiesTest {
     }
 
     @Test
-    void endpointIsPutTogether() {
+    void theEndpointUrlIsBuiltFromItsProperties() {
         assertThat(read("endpoint", "addresses.example").endpoint())
                 .isEqualTo("http://addresses.example:8080/nacos/serverlist");
         assertThat(read(

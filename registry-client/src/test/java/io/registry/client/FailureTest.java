@@ -46,7 +46,7 @@ class FailureTest {
     }
 
     @Test
-    void whatIsMalformedShowsTheCall() {
+    void aValidationErrorHasTheCallersStackTrace() {
         try (NamingService naming = client("127.0.0.1:1", SHORT).build()) {
             assertThat(failure(() -> naming.registerInstance("s", "", 80)).code())
                     .isEqualTo(ErrorCode.MISSING_PARAMETER);
@@ -55,7 +55,7 @@ class FailureTest {
     }
 
     @Test
-    void whatAServerRefusesShowsTheCall() {
+    void aServerRejectionHasTheCallersStackTrace() {
         try (StubServer server = StubServer.start();
                 NamingService naming =
                         client(server.address(), Duration.ofSeconds(30)).build()) {

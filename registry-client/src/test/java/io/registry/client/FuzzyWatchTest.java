@@ -78,7 +78,7 @@ class FuzzyWatchTest extends WithStubServer {
     }
 
     @Test
-    void watchNeedsAServerThatCan() {
+    void aWatchFailsIfTheServerDoesNotSupportIt() {
         server.answer(request -> request.type().equals("NamingFuzzyWatchRequest") ? Answers.noHandler() : null);
 
         assertThat(naming.fuzzyWatch("*", event -> {}))

@@ -240,7 +240,7 @@ class HttpBeatTest {
     }
 
     @Test
-    void whatIsDeregisteredBeatsNoMore() {
+    void deregistrationStopsTheHeartbeats() {
         try (NamingService naming = client()) {
             naming.registerInstance("s", FIRST);
             Await.until("beats", () -> beatsOf(FIRST).size() >= 2);
@@ -335,7 +335,7 @@ class HttpBeatTest {
     }
 
     @Test
-    void aRefusalOfWhatWasReplacedMeanwhileEndsNoBeats() throws Exception {
+    void heartbeatsContinueWhenASupersededRegistrationIsRejected() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
         others = call -> {
             if (!call.query().contains("weight=7")) {

@@ -85,7 +85,7 @@ class HttpServersTest {
     }
 
     @Test
-    void tokenOfTheNewPathGoesWithEveryRequest() {
+    void theTokenOfAV3LoginIsSentWithEveryRequest() {
         answers.put("/nacos/v3/auth/user/login", "{\"accessToken\":\"T1\",\"tokenTtl\":18000}");
         try (NamingService naming = client().build()) {
             naming.registerInstance("s", "10.0.0.1", 80);
@@ -100,7 +100,7 @@ class HttpServersTest {
     }
 
     @Test
-    void serverWithoutTheNewPathIsAskedOnTheOldOne() {
+    void loginFallsBackToV1() {
         answers.put("/nacos/v1/auth/users/login", "{\"accessToken\":\"T1\",\"tokenTtl\":18000}");
         try (NamingService naming = client().build()) {
             naming.registerInstance("s", "10.0.0.1", 80);
@@ -122,7 +122,7 @@ class HttpServersTest {
     }
 
     @Test
-    void newTokenMakesGoodWhatWasRefused() {
+    void aRejectedSubscriptionSucceedsWithANewToken() {
         grpc.answer(request -> request.type().equals("SubscribeServiceRequest") && !hasTokenOne(request)
                 ? Answers.refusal("SubscribeServiceResponse", PayloadError.NO_RIGHT, "token expired!")
                 : null);

@@ -53,12 +53,12 @@ class LocalAddressTest {
     }
 
     @Test
-    void whereTheRegistryIsReachedFromIsBetterThanTheFirst() {
+    void theAddressThatRoutesToTheRegistryIsPreferred() {
         assertThat(towards(Map.of("two", "10.2.0.7"), "172.17.0.1", "10.2.0.7")).isEqualTo("10.2.0.7");
     }
 
     @Test
-    void aRegistryOnThisMachineProvesNothingAboutTheNetwork() {
+    void aLoopbackRouteDoesNotOverrideANetworkAddress() {
         assertThat(towards(Map.of("one", "127.0.0.1"), "10.2.0.7")).isEqualTo("10.2.0.7");
         assertThat(towards(Map.of("one", "127.0.0.1"))).isEqualTo("127.0.0.1");
         assertThat(LocalAddress.towards("127.0.0.1:8848")).isEqualTo(LocalAddress.find());
@@ -66,7 +66,7 @@ class LocalAddressTest {
     }
 
     @Test
-    void thereIsNoneWhereTheRegistryIsElsewhereAndThisMachineHasOnlyItsLoopback() {
+    void loopbackIsNotChosenForARemoteRegistry() {
         assertThat(towards(Map.of())).isNull();
         assertThat(towards(Map.of(), "10.2.0.7")).isEqualTo("10.2.0.7");
     }

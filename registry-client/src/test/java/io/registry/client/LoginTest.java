@@ -224,7 +224,7 @@ class LoginTest {
     }
 
     @Test
-    void whatIsRefusedForGoodDelaysNoLoginThatOthersNeed() {
+    void aPermanentDenialDoesNotDelayTheNextLogin() {
         try (NamingService naming = client(Transport.GRPC).build()) {
             naming.registerInstance("s", ONE);
             assertThatThrownBy(() -> naming.getAllInstances("secret", false)).hasMessageContaining("no right");

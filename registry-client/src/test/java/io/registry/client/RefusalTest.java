@@ -114,7 +114,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatWasRefusedIsAskedForAgainOnTheSameConnection() {
+    void aRejectedRedoIsRetriedOnTheSameConnection() {
         naming.registerInstance("s", ONE.ip(), 80);
         refuse("InstanceRequest");
         Await.until("shown", () -> !naming.status().refused().isEmpty());
@@ -128,7 +128,7 @@ class RefusalTest {
     }
 
     @Test
-    void aWithdrawalThatIsRefusedIsNotTakenBack() {
+    void anInstanceIsNotRegisteredAgainAfterARejectedDeregistration() {
         naming.registerInstance("s", ONE.ip(), 80);
         refused = "InstanceRequest";
 
@@ -146,7 +146,7 @@ class RefusalTest {
     }
 
     @Test
-    void aChangeThatIsRefusedTakesBackNothingThatOthersWant() {
+    void aRejectedRegistrationKeepsOtherCallersInstances() {
         naming.registerInstance("s", ONE.ip(), 80);
         try (NamingService other = client()) {
             other.registerInstance("s", TWO.ip(), 80);
@@ -168,7 +168,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatTheServerMayHaveIsTakenBackAlthoughItsRepetitionWasRefused() {
+    void anUnacknowledgedInstanceIsDeregisteredAlthoughItsRetryWasRejected() {
         CountDownLatch answered = new CountDownLatch(1);
         AtomicBoolean first = new AtomicBoolean(true);
         server.answer(request -> {
@@ -241,7 +241,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatStaysWantedDoesSoAlthoughTheNextChangeIsRefused() {
+    void aPendingRegistrationSurvivesTheRejectionOfTheNextChange() {
         AtomicReference<@Nullable PayloadError> error = new AtomicReference<>(PayloadError.SERVER_ERROR);
         server.answer(request -> {
             PayloadError now = request.type().endsWith("InstanceRequest") ? error.get() : null;
@@ -263,7 +263,7 @@ class RefusalTest {
     }
 
     @Test
-    void anUnfollowedServiceIsNotMissedAlthoughTheServerRefusesToUnsubscribe() {
+    void aRejectedUnsubscribeLeavesTheStatusHealthy() {
         ServiceListener listener = into(new CopyOnWriteArrayList<>());
         naming.subscribe("s", listener);
         refused = "SubscribeServiceRequest";

@@ -42,7 +42,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void serverThatDoesNotNegotiateIsTakenToo() {
+    void theClientConnectsToAServerWithoutAbilityNegotiation() {
         server.withoutNegotiation();
 
         naming.registerInstance("s", ONE.ip(), 80);
@@ -146,7 +146,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void whatIsLeftIsPublishedAfterTheRestWasDeregistered() {
+    void aReconnectSendsThePendingDeregistrationBeforeTheRemainingInstance() {
         naming.registerInstance("s", ONE.ip(), 80);
         naming.registerInstance("s", TWO.ip(), 80);
         loseTheConnection();
@@ -253,7 +253,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void serverThatStartsIsPassedOver() {
+    void aServerThatIsNotReadyIsSkipped() {
         try (StubServer starting = StubServer.start()) {
             starting.answer(request -> Answers.error(PayloadError.NOT_READY, "starting"));
             for (int i = 0; i < 4; i++) {
@@ -268,7 +268,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void clientThatIsSentAwayMovesAndRegistersThere() {
+    void aConnectResetMovesTheRegistrationToAnotherServer() {
         try (StubServer one = StubServer.start();
                 StubServer other = StubServer.start();
                 NamingService both =
@@ -290,7 +290,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void serversThatSendEveryoneAwayAreNotAskedWithoutAPause() {
+    void repeatedConnectResetsCauseBackoff() {
         try (StubServer one = StubServer.start();
                 StubServer other = StubServer.start()) {
             one.sendEveryoneAway();
@@ -343,7 +343,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void firstAnswerOfAnotherConnectionCountsWhateverItsAge() {
+    void aNewConnectionsFirstListAppliesDespiteAnOlderTimestamp() {
         AtomicBoolean later = new AtomicBoolean();
         server.answer(request -> request.type().equals("SubscribeServiceRequest")
                 ? StubServer.subscribed(SERVICE, later.get() ? 50 : 100, later.get() ? TWO : ONE)
@@ -357,7 +357,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void protectedClientDoesNotBelieveAnEmptyList() {
+    void emptyProtectionIgnoresAnEmptyPush() {
         server.answer(request ->
                 request.type().equals("SubscribeServiceRequest") ? StubServer.subscribed(SERVICE, 100, ONE) : null);
         try (NamingService guarded =
@@ -387,7 +387,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void nextRunBeginsWithWhatTheLastOneKnew() {
+    void aRestartedClientServesFromTheDiskCache() {
         server.answer(request -> request.type().equals("SubscribeServiceRequest")
                 ? StubServer.subscribed(SERVICE, 100, ONE, TWO)
                 : null);
@@ -408,7 +408,7 @@ class ScriptedServerTest extends WithStubServer {
 
     @Test
     @Tag("long")
-    void failoverFilesReplaceWhatTheServersSay() throws Exception {
+    void failoverFilesOverrideTheServersLists() throws Exception {
         server.answer(request ->
                 request.type().equals("SubscribeServiceRequest") ? StubServer.subscribed(SERVICE, 100, ONE) : null);
         naming.getAllInstances("s");
@@ -449,7 +449,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void changesArePutOnTopOfWhatTheStreamHasShown() {
+    void deltasApplyToTheLastPushedList() {
         List<List<String>> told = follow();
         server.push(StubServer.service("1", SERVICE, 10, false, ONE));
 
@@ -466,7 +466,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void aChangeThatDoesNotFitIsRefusedAndTheWholeCounts() {
+    void aMismatchedDeltaIsRejectedAndTheNextFullListApplies() {
         List<List<String>> told = follow();
         server.push(StubServer.service("1", SERVICE, 10, false, ONE));
         server.push(StubServer.change("2", SERVICE, 12, new int[] {0}, new int[0], 0));
@@ -486,7 +486,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void aChangeOfPlacesThatAreNotThereIsRefused() {
+    void aDeltaWithAnIndexOutOfRangeIsRejected() {
         List<List<String>> told = follow();
         server.push(StubServer.service("1", SERVICE, 10, false, ONE));
         server.push(StubServer.change("2", SERVICE, 10, new int[] {5}, new int[0], 0));
@@ -499,7 +499,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
-    void emptyProtectionBelievesGoodbyes() {
+    void emptyProtectionAcceptsAListEmptiedByDeregistration() {
         naming.close();
         naming = client(server.address()).pushEmptyProtection(true).build();
         List<List<String>> told = follow();

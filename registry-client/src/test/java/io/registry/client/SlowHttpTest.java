@@ -126,7 +126,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void aServerThatOnlyRejectsDoesNotServeItsProbation() {
+    void rejectionsDoNotCountTowardsAServersProbation() {
         String empty = "{\"name\":\"s\",\"groupName\":\"G\",\"hosts\":[]}";
         begin(() -> proxy.query(service("s")));
         answer(empty.replace("[]", "[{\"ip\":\"10.0.0.1\",\"port\":80}]"));
@@ -147,7 +147,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void listsAreNotAskedForAfterTheEnd() {
+    void queuedQueriesAreDroppedOnUnsubscribeAndClose() {
         begin(() -> proxy.subscribe(service("first")));
         begin(() -> proxy.subscribe(service("second")));
         begin(() -> proxy.subscribe(service("third")));
@@ -163,7 +163,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void aRefusedChangeEndsNoInstanceWhoseFirstRefusalWasNotAwaited() {
+    void aRejectedUpdateKeepsAnInstanceThatARetryHasRegistered() {
         Instance instance = Instance.of("10.0.0.1", 80);
         call(() -> proxy.register(this, service("s"), instance)).cancel(false);
         answer(403, "not yet");
@@ -181,7 +181,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void whatAnotherCallerHasRegisteredSinceIsNotWithdrawnAgain() {
+    void aFailedDeregistrationIsNotRetriedAfterAnotherCallerRegisters() {
         Instance instance = Instance.of("10.0.0.1", 80);
         begin(() -> proxy.register(this, service("s"), instance));
         answer("ok");
@@ -197,7 +197,7 @@ class SlowHttpTest {
     }
 
     @Test
-    void whatAnotherCallerHasRegisteredTooKeepsThatRegistration() {
+    void deregisteringASharedInstanceRestoresTheOtherCallersRegistration() {
         Instance light = Instance.builder("10.0.0.1", 80).weight(1).build();
         Instance heavy = Instance.builder("10.0.0.1", 80).weight(7).build();
         begin(() -> proxy.register(this, service("s"), light));

@@ -32,7 +32,7 @@ class BadRecordTest {
     private final List<@Nullable ClientId> failed = new ArrayList<>();
 
     @Test
-    void whatWasKeptIsRestoredButForTheOneThatFails() {
+    void aRestoreSkipsOnlyTheFailingRecord() {
         DistroProtocol<String, Parts> node = new DistroProtocol<>(
                 A,
                 2,

@@ -31,7 +31,7 @@ class DistroConfigTest {
     }
 
     @Test
-    void whatMovesStaysNoLongerThanWhatLostItsOwner() {
+    void theDrainGraceIsCappedAtTheOwnerLease() {
         assertThat(with(Duration.ofSeconds(61), Duration.ofSeconds(60)).drainGrace())
                 .isEqualTo(Duration.ofSeconds(60));
         assertThat(with(Duration.ofSeconds(59), Duration.ofSeconds(60)).drainGrace())

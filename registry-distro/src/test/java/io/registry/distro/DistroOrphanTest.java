@@ -25,7 +25,7 @@ class DistroOrphanTest {
     private final DistroFixture a = new DistroFixture();
 
     @Test
-    void aDrainedConnectionStaysForTheGraceAndGoesInSilence() {
+    void aDrainedConnectionTimesOutAfterTheGracePeriod() {
         a.register(LINK, ClientKind.CONNECTION);
         Version before = a.stamp(LINK);
         a.clearNotifications();
@@ -141,7 +141,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void theClockOfANewLifeIsAboveTheRestoredStamps() {
+    void versionsAfterARestartExceedTheRestoredOnes() {
         a.time.jumpWall(Duration.ofMinutes(10));
         a.register(BEAT, ClientKind.BEAT);
         a.time.jumpWall(Duration.ofMinutes(-10));
@@ -192,7 +192,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void aSnapshotDoesNotReplaceWhatIsNewer() {
+    void aSnapshotDoesNotReplaceANewerRecord() {
         a.register(BEAT, ClientKind.BEAT);
         DistroFixture b = a.restarted(2);
         b.node.publish(BEAT, ClientKind.BEAT, BOTH, ORDERS);
@@ -242,7 +242,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void whatASuccessorWithdrewIsTrimmedFromARestoredOrphanWithoutAWrite() {
+    void trimmingARestoredOrphanKeepsItsVersion() {
         a.node.publish(LINK, ClientKind.CONNECTION, BOTH, List.of("orders", "stock"));
         DistroFixture b = a.restarted(2);
         b.restore(a.snapshot(), DistroConfig.defaults().ownerLease());
@@ -260,7 +260,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void whatASuccessorWithdrewIsTrimmedFromADrainedConnectionBelowTheSuccessorsStamp() {
+    void trimmingADrainedConnectionKeepsItsVersionBelowTheSuccessors() {
         a.node.publish(LINK, ClientKind.CONNECTION, BOTH, List.of("orders", "stock"));
         a.node.connectionMoved(LINK);
         ClientId successor = new ClientId("successor");
@@ -287,7 +287,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void anOrphanThatIsHastenedGoesSoonerAndNeverLater() {
+    void shorteningAnOrphansGracePeriodNeverExtendsIt() {
         a.register(LINK, ClientKind.CONNECTION);
         a.node.connectionMoved(LINK);
         a.clearNotifications();
@@ -304,7 +304,7 @@ class DistroOrphanTest {
     }
 
     @Test
-    void aClientThatIsNoOrphanIsNotHastened() {
+    void shorteningTheGracePeriodDoesNotAffectALiveClient() {
         a.register(LINK, ClientKind.CONNECTION);
 
         a.node.shortenGracePeriod(LINK, Duration.ofSeconds(10));

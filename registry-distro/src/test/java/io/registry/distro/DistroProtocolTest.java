@@ -42,7 +42,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aPublicationIsNeverCompared() {
+    void publishingNotifiesWithoutComparingData() {
         for (int i = 0; i < 10; i++) {
             node.publish(LINK, ClientKind.CONNECTION, i % 2 == 0 ? UP : DOWN, ORDERS);
         }
@@ -103,7 +103,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aWithdrawalLeavesATombstoneAndTellsWhatWasThere() {
+    void aWithdrawalLeavesATombstoneAndReportsThePreviousRecord() {
         a.register(BEAT, ClientKind.BEAT);
         DistroRecord<Parts> before = a.record(BEAT);
 
@@ -138,7 +138,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aWithdrawalHoldsOffBeatsForItsTimes() {
+    void heartbeatsAfterAWithdrawalAreIgnoredAndThenRejected() {
         node.withdraw(BEAT);
         a.time.pass(Duration.ofMillis(4_999));
 
@@ -149,7 +149,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void anExpiryIsNoWithdrawal() {
+    void heartbeatsAfterAnExpiryAreNotIgnored() {
         a.register(BEAT, ClientKind.BEAT);
         node.expire(BEAT);
 
@@ -170,7 +170,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void anExpiryIsALapseWithATombstone() {
+    void anExpiryLeavesATombstoneWithTheSameTimes() {
         a.register(BEAT, ClientKind.BEAT);
         Version registered = a.stamp(BEAT);
         node.heartbeatTimedOut(BEAT, DOWN, ORDERS);
@@ -197,13 +197,13 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aBeatCannotReviveWhatIsGone() {
+    void aHeartbeatCannotReviveAnUnknownClient() {
         assertThat(node.revive(BEAT, UP, ORDERS)).isFalse();
         assertThat(node.renew(BEAT)).isFalse();
     }
 
     @Test
-    void whatABeatCreatesGivesWayToAnyRegistration() {
+    void anyRegistrationOverridesARecordCreatedByAHeartbeat() {
         assertThat(node.createdByBeat(BEAT, UP, ORDERS)).isTrue();
         assertThat(a.stamp(BEAT).contentTime()).isZero();
         assertThat(node.createdByBeat(BEAT, DOWN, ORDERS)).isFalse();
@@ -215,7 +215,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aBeatBringsBackWhatExpired() {
+    void aHeartbeatRecreatesAnExpiredRecord() {
         a.register(BEAT, ClientKind.BEAT);
         long told = a.stamp(BEAT).contentTime();
         node.expire(BEAT);
@@ -227,7 +227,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aRecordOfAnotherNodeTakesTheSamePath() {
+    void aReplicatedRecordNotifiesWithItsChangedKeys() {
         Version first = new Version(10, 10, 0, B, 1);
         Version second = new Version(20, 20, 0, B, 1);
         Parts more = Parts.of("orders", "up", "stock", "up");
@@ -257,7 +257,7 @@ class DistroProtocolTest {
     }
 
     @Test
-    void aNodeThatDidNotHearCannotOutvoteOneThatDid() {
+    void aPeersExpiryLosesToALaterRenewal() {
         a.register(BEAT, ClientKind.BEAT);
         Version registered = a.stamp(BEAT);
         node.renew(BEAT);

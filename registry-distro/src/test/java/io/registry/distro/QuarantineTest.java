@@ -171,7 +171,7 @@ class QuarantineTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatThePeerHadOfTheClientStaysUntilItCanTakeMore(Way how) {
+    void aPeerKeepsTheLastGoodRecordDuringAQuarantine(Way how) {
         start(how);
         publish(BAD, GOOD_DATA);
         time.pass(Duration.ofSeconds(1));
@@ -272,7 +272,7 @@ class QuarantineTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SILENT")
-    void whatCannotBeTakenIsTriedNowAndThenOnly(Way how) {
+    void retriesOfAQuarantinedRecordAreBounded(Way how) {
         start(how);
         publish(BAD, BAD_DATA);
 
@@ -283,7 +283,7 @@ class QuarantineTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SILENT")
-    void aPeerThatLoadsDoesNotWaitForWhatItCannotTake(Way how) {
+    void aQuarantinedRecordDoesNotDelayAPeersReadiness(Way how) {
         way = how;
         nodes.put(A, node(A));
         at(A).start(List.of(A, B), List.of());

@@ -27,7 +27,7 @@ class SimulationAblationTest {
     @EnumSource(
             value = Rule.class,
             names = {"GREATER_VERSION_WINS", "TOMBSTONES"})
-    void anyFewRunsObjectWithout(Rule rule) {
+    void someOfTwentySeedsFailWithoutTheRule(Rule rule) {
         Totals totals = Totals.of(new Simulation(without(rule)), 0, 20);
 
         assertThat(totals.failedSeeds()).isNotEmpty();
@@ -75,7 +75,7 @@ class SimulationAblationTest {
     }
 
     @Test
-    void whatADeadOwnerWroteIsLostWithoutHandBack() {
+    void aDeadOwnersWriteIsLostWithoutHandBack() {
         bothWays(Rule.HAND_BACK, SimulationAblationTest::anOwnerDiesBeforeReplicatingToAll);
     }
 
@@ -115,17 +115,17 @@ class SimulationAblationTest {
     }
 
     @Test
-    void whatAnOwnerDoesNotListStaysWithoutTheOmissionRule() {
+    void aRecordThatItsOwnerOmitsStaysWithoutTheOmissionRule() {
         bothWays(Rule.OMISSION, SimulationAblationTest::aConnectionClosesDuringALongPartition);
     }
 
     @Test
-    void theClientsOfANodeThatStoodStillAreAwayForAMomentWithoutGrace() {
+    void aPausedNodesClientsVanishBrieflyWithoutGrace() {
         bothWays(Rule.STANDSTILL_GRACE, SimulationAblationTest::aNodeIsFrozenUntilItsClientGoes);
     }
 
     @Test
-    void aNodeThatStoodStillShowsWhatWasWithoutLoading() {
+    void aPausedNodeServesStaleRecordsWithoutLoading() {
         bothWays(Rule.LOAD_AFTER_STANDSTILL, SimulationAblationTest::aClientMovesWhileAnotherNodeIsFrozen);
     }
 

@@ -100,14 +100,14 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("modules")
-    void namesNothingElse(Module module) {
+    void aModuleUsesOnlyItsAllowedPackages(Module module) {
         module.rule().check(module.classes());
     }
 
     /** This detects a rule that matches nothing, and an unused permission. */
     @ParameterizedTest
     @MethodSource("modules")
-    void namesAllOfThese(Module module) {
+    void aModuleUsesEachOfItsAllowedPackages(Module module) {
         JavaClasses classes = module.classes();
 
         assertThat(classes).isNotEmpty();

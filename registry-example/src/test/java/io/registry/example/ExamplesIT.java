@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class ExamplesIT extends WithServer {
 
     @Test
-    void registerAndSubscribe() {
+    void registerAndSubscribePrintsEachChange() {
         try (Child program = start("RegisterAndSubscribe")) {
             assertThat(program.awaitEnd()).as(program.output()).isZero();
             assertThat(program.output())
@@ -23,7 +23,7 @@ class ExamplesIT extends WithServer {
     }
 
     @Test
-    void persistentService() {
+    void persistentServiceKeepsItsInstanceUntilItIsRemoved() {
         try (Child program = start("PersistentService")) {
             assertThat(program.awaitEnd()).as(program.output()).isZero();
             assertThat(program.output())
@@ -38,7 +38,7 @@ class ExamplesIT extends WithServer {
 
     @Test
     @Tag("long")
-    void failover() {
+    void failoverDemoKeepsItsInstancesThroughARestart() {
         try (Child program = start("FailoverDemo")) {
             program.awaitOutput("NOW STOP THE SERVER");
             SERVER.stop();
@@ -60,7 +60,7 @@ class ExamplesIT extends WithServer {
     }
 
     @Test
-    void callByName() {
+    void callByNameFailsNoCallWhileInstancesChange() {
         try (Child provider = start("CallByNameProvider")) {
             provider.awaitOutput("serving");
             try (Child consumer = start("CallByNameConsumer")) {

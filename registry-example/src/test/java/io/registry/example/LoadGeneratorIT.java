@@ -10,7 +10,7 @@ class LoadGeneratorIT extends WithServer {
 
     @Test
     @Tag("long")
-    void loadGenerator() {
+    void theLoadGeneratorReportsFiguresAndDeregisters() {
         try (Child program = start("LoadGenerator")) {
             assertThat(program.awaitEnd()).as(program.output()).isZero();
             assertThat(program.output())

@@ -31,7 +31,7 @@ class FailingClientTest {
     Path cache;
 
     @Test
-    void anErrorIsReportedAndAskingGoesOnAndTheClientIsGivenBack() {
+    void aLookupErrorIsReportedAndRetriedAndShutdownUnsubscribes() {
         channels.register(naming.client());
         naming.fail("getAllInstances", new NoClassDefFoundError("of-the-client"));
         ManagedChannel channel = channels.open("pick_first");

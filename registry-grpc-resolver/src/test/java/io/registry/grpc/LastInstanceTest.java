@@ -33,7 +33,7 @@ class LastInstanceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"round_robin", "pick_first"})
-    void callsFailUntilItReturns(String policy) {
+    void callsFailUntilAnInstanceReturns(String policy) {
         ManagedChannel channel = channels.open(policy);
         for (int round = 0; round < 2; round++) {
             removeWhenCalled(channel);

@@ -108,7 +108,7 @@ class ResolverIT {
     }
 
     @Test
-    void callsSpreadAndFollowWhoComesAndGoesWithoutAFailure() throws Exception {
+    void callsAreBalancedAndFollowInstanceChangesWithoutAFailure() throws Exception {
         Greeter a = greeter("a");
         Greeter b = greeter("b");
         provider.registerInstance(service, "127.0.0.1", a.port());
@@ -161,7 +161,7 @@ class ResolverIT {
     }
 
     @Test
-    void whenTheLastHasGoneCallsFailWithTheNameOfTheService() {
+    void callsFailWithTheServiceNameAfterTheLastInstanceLeaves() {
         Greeter a = greeter("a");
         provider.registerInstance(service, "127.0.0.1", a.port());
         ManagedChannel channel = channel("registry:///" + service);
@@ -245,7 +245,7 @@ class ResolverIT {
     }
 
     @Test
-    void aRegistryThatComesLaterIsFoundWithoutDoingAnything() {
+    void aChannelRecoversWhenItsRegistryBecomesReachable() {
         try (Registry later = Registry.started();
                 NamingService there =
                         RegistryClient.builder().serverAddr(later.serverAddr()).build()) {
@@ -264,7 +264,7 @@ class ResolverIT {
     }
 
     @Test
-    void aChannelThatHasEndedFollowsNothing() {
+    void shuttingDownAChannelEndsItsSubscription() {
         provider.registerInstance(service, "127.0.0.1", greeter("a").port());
         ManagedChannel channel = channel("registry:///" + service);
         assertThat(call(channel)).isEqualTo("a");

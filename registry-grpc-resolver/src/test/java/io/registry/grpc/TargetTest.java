@@ -32,7 +32,7 @@ class TargetTest {
     }
 
     @Test
-    void whatHasAMeaningInAddressesIsWrittenWithPercentSigns() {
+    void aServiceNameIsPercentDecoded() {
         assertThat(Target.parse(URI.create("registry:///a%2Bb+c%2Fd")).service())
                 .isEqualTo("a+b+c/d");
     }
@@ -53,7 +53,7 @@ class TargetTest {
         "registry://10.0.0.1:99999/orders, serverAddr",
         "registry:///orders, registry://host:port/service",
     })
-    void whatIsNotOfTheFormIsRefusedWhenTheChannelIsBuilt(String target, String rule) {
+    void aMalformedTargetIsRejectedWhenTheChannelIsBuilt(String target, String rule) {
         assertThatThrownBy(() -> ManagedChannelBuilder.forTarget(target).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(target)

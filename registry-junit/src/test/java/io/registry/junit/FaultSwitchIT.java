@@ -62,7 +62,7 @@ class FaultSwitchIT {
     }
 
     @Test
-    void whatIsCutIsNoticedAndHeals() {
+    void aCutDisconnectsClientsUntilItIsMended() {
         registry.cut();
 
         assertRefused();
@@ -73,7 +73,7 @@ class FaultSwitchIT {
     }
 
     @Test
-    void whatIsSilentIsHeldBackAndArrivesLate() throws Exception {
+    void silenceDelaysAResponseUntilItIsMended() throws Exception {
         registry.silence();
 
         CompletableFuture<HttpResponse<String>> answer = ask();
@@ -84,7 +84,7 @@ class FaultSwitchIT {
 
     @Test
     @Tag("long")
-    void aCallerOfTheSilentRegistryDoesNotNoticeItsEnd() throws Exception {
+    void silenceHidesAKillUntilItIsMended() throws Exception {
         registry.silence();
         CompletableFuture<HttpResponse<String>> answer = ask();
 
@@ -100,7 +100,7 @@ class FaultSwitchIT {
 
     @Test
     @Tag("long")
-    void aRestartHeals() {
+    void clientsRecoverAfterARestartAtTheSameAddress() {
         long before = registry.pid();
         String address = registry.serverAddr();
 
@@ -138,7 +138,7 @@ class FaultSwitchIT {
 
     @Test
     @Tag("long")
-    void aStopIsInOrder() {
+    void aStopIsGracefulAndClientsRecoverAfterAStart() {
         long before = registry.pid();
 
         registry.stop();

@@ -25,7 +25,7 @@ class RegistryExtensionIT {
     static final RegistryExtension SECOND = RegistryExtension.create("--registry.limits.instances=1");
 
     @Test
-    void twoAreApart() {
+    void twoRegistriesShareNoInstances() {
         try (NamingService first = Patient.client(FIRST);
                 NamingService second = Patient.client(SECOND)) {
             first.registerInstance("orders", "10.0.0.1", 1);
@@ -100,10 +100,10 @@ class RegistryExtensionIT {
     }
 
     @Nested
-    class WhatIsNested {
+    class InANestedClass {
 
         @Test
-        void findsTheSame() {
+        void theOuterRegistriesAreRunning() {
             assertThat(FIRST.isRunning()).isTrue();
             assertThat(SECOND.isRunning()).isTrue();
         }
@@ -124,12 +124,12 @@ class RegistryExtensionIT {
         }
 
         @Test
-        void isANewOne() {
+        void aTestGetsItsOwnRegistry() {
             assertNew();
         }
 
         @Test
-        void isANewOneAgain() {
+        void anotherTestGetsItsOwnRegistry() {
             assertNew();
         }
 

@@ -20,7 +20,7 @@ class RegistryIT {
 
     @Test
     @Tag("long")
-    void manyStartAtOnce() {
+    void registriesThatStartConcurrentlyGetDifferentPorts() {
         List<CompletableFuture<Registry>> starts = Stream.generate(
                         () -> CompletableFuture.supplyAsync(() -> Registry.started(), each -> new Thread(each).start()))
                 .limit(2)
@@ -34,7 +34,7 @@ class RegistryIT {
     }
 
     @Test
-    void itsDataSurvivesAKillAndNothingIsLeftAtTheEnd() throws IOException {
+    void dataSurvivesAKillAndCloseReleasesEverything() throws IOException {
         Registry registry = Registry.started();
         Path directory = directory(registry);
         Path data = directory.resolve("data");
@@ -72,7 +72,7 @@ class RegistryIT {
     }
 
     @Test
-    void settingsThatAreNotTheCallersAreRefused() {
+    void reservedAndMalformedSettingsAreRejected() {
         for (String setting : List.of("--server.port=8848", "registry.limits.batch=10", "-Xmx1g")) {
             assertThatThrownBy(() -> Registry.started(setting))
                     .isInstanceOf(IllegalArgumentException.class)

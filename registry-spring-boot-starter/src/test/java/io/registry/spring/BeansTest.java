@@ -95,7 +95,7 @@ class BeansTest {
     }
 
     @Test
-    void otherwiseTheReleasedNamesFindTheStartersBeans() {
+    void theReleasedNamesAreAliasesOfTheStartersBeans() {
         ConfigurableApplicationContext context = start(own -> own.register(ByName.class));
 
         assertThat(RELEASED).allMatch(context::containsBean);

@@ -48,7 +48,7 @@ class ClientSettingsTest {
     }
 
     @Test
-    void whatIsUnsetOrBlankIsLeftToTheClient() {
+    void unsetAndBlankSettingsKeepTheClientsDefaults() {
         assertThat(new TreeMap<>(properties("endpoint= tls.trust= cache.directory=")))
                 .hasToString(
                         "{namespace=public, password=, project.name=orders, serverAddr=127.0.0.1:8848, username=}");

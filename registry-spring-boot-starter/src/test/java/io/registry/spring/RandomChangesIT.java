@@ -123,7 +123,7 @@ class RandomChangesIT extends WithImports {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(longs = {2, 3, 4, 5, 6})
-    void theSameHoldsForMoreSeeds(long seed) throws Exception {
+    void longerRunsShowOnlyPublishedValuesAndEndEqualToARestart(long seed) throws Exception {
         run(seed, 150, 3);
     }
 

@@ -75,7 +75,7 @@ class RegistrationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"INVALID_PARAMETER", "WEIGHT", "FORBIDDEN", "UNSUPPORTED", "NOT_FOUND", "OVER_LIMIT"})
-    void whatIsRefusedStopsTheStart(ErrorCode refusal) {
+    void aRejectedRegistrationFailsTheStart(ErrorCode refusal) {
         client.failing("registerInstance", refusal);
 
         assertThatThrownBy(this::start).hasStackTraceContaining("as scripted");
@@ -83,7 +83,7 @@ class RegistrationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNREACHABLE", "OVERLOADED", "NOT_READY", "INTERNAL", "UNREGISTERED"})
-    void whatTheClientMakesGoodLaterDoesNot(ErrorCode failure) {
+    void aRetryableFailureDoesNotFailTheStart(ErrorCode failure) {
         client.failing("registerInstance", failure).failing("deregisterAndAwait", failure);
 
         assertThat(instance(start()).port()).isEqualTo(8080);
@@ -107,7 +107,7 @@ class RegistrationTest {
     }
 
     @Test
-    void anApplicationIsThereBeforeItsRegistryIs() {
+    void anApplicationStartsUnconnectedAndLogsALaterRejection() {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         client.on("registerInstance", arguments -> reached.join()).on("status", arguments -> StubClient.STARTING);
 
@@ -160,7 +160,7 @@ class RegistrationTest {
 
     /** The client refuses to wait for longer than a server does, and would not deregister either. */
     @Test
-    void whoWouldWaitForLongerThanAServerDoesLeavesInOrder() {
+    void theLeaveTimeoutIsCappedAtAMinuteAndMustNotBeNegative() {
         Queue<Object> waits = new ConcurrentLinkedQueue<>();
         client.on("deregisterAndAwait", arguments -> {
             waits.add(arguments[3]);

@@ -98,7 +98,8 @@ class SpringBoot3IT {
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"--management.server.port=0", "--spring.main.lazy-initialization=true"})
-    void soIsOneWithASecondWebServerOrLazyBeans(String setting, @TempDir Path directory) throws Exception {
+    void anApplicationWithAManagementPortOrLazyBeansIsFoundAndLeaves(String setting, @TempDir Path directory)
+            throws Exception {
         assertFoundAndLeaves(directory, setting);
     }
 

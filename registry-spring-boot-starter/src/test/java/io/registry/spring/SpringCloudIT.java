@@ -147,7 +147,7 @@ class SpringCloudIT {
     }
 
     @Test
-    void springBootAdminShowsWhoIsThereAtItsManagementPort() {
+    void springBootAdminListsInstancesWithTheirManagementPort() {
         String admin = "http://127.0.0.1:"
                 + Applications.port(
                         applications.start(Admin.class, WebApplicationType.SERVLET, "--spring.application.name=admin"));
@@ -178,7 +178,7 @@ class SpringCloudIT {
     }
 
     @Test
-    void whoDoesNotWantToBeRegisteredIsNot() {
+    void autoRegisterFalseRegistersNothing() {
         ConfigurableApplicationContext consumer = applications.start(OnlyConsumer.class, WebApplicationType.SERVLET);
 
         assertThat(consumer.getBeanNamesForType(Registration.class)).isEmpty();
@@ -187,7 +187,7 @@ class SpringCloudIT {
     }
 
     @Test
-    void theApplicationItselfIsKnownAsOthersSeeIt() {
+    void theRegistrationBeanMatchesTheDiscoveredInstance() {
         ConfigurableApplicationContext context = applications.start(
                 "--registry.registration.metadata.secure=true", "--registry.registration.metadata.zone=z1");
 

@@ -353,7 +353,7 @@ class StarterIT {
     }
 
     @Test
-    void switchedOffThereIsNoClient() {
+    void aDisabledClientHasNoBean() {
         assertThat(start("--registry.client.enabled=false").getBeanNamesForType(NamingService.class))
                 .isEmpty();
     }

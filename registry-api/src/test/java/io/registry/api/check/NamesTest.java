@@ -32,7 +32,7 @@ class NamesTest {
                 "my_host",
                 "xn--bcher-kva.example"
             })
-    void anInstanceIsAtAnIpOrAHost(String ip) {
+    void ipAddressesAndHostNamesAreAccepted(String ip) {
         assertThat(Names.formatIp(ip)).isNull();
         assertThatCode(() -> Names.checkAddress(ip)).doesNotThrowAnyException();
     }
@@ -66,7 +66,7 @@ class NamesTest {
                 "１０.0.0.1",
                 "10.0.0.1\ud800"
             })
-    void whatIsNeitherIsRefusedWithTheRule(String ip) {
+    void anInvalidAddressIsRejectedWithTheRule(String ip) {
         assertThatThrownBy(() -> Names.checkAddress(ip))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_PARAMETER))
@@ -75,7 +75,7 @@ class NamesTest {
     }
 
     @Test
-    void whatCannotBeSeenIsShownInTheRefusal() {
+    void invisibleCharactersAreEscapedInTheError() {
         assertThatThrownBy(() -> Names.checkAddress("10.0.0.1\u200b"))
                 .hasMessageEndingWith("(current: 10.0.0.1\\u200b)");
     }
@@ -92,7 +92,7 @@ class NamesTest {
     }
 
     @Test
-    void anAddressHasToBeThere() {
+    void anEmptyAddressIsAMissingParameter() {
         assertThatThrownBy(() -> Names.checkAddress(""))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MISSING_PARAMETER));
@@ -114,7 +114,7 @@ class NamesTest {
     @ValueSource(
             strings = {"", "a", "größer", "\ud83d\ude00", "a\ud83d\ude00b\ud83d\ude00", "e\u0301", "\u202eabc", "\ufffd"
             })
-    void everythingElseIsText(String value) {
+    void wellFormedUnicodeIsAccepted(String value) {
         assertThat(Names.isText(value)).isTrue();
         assertThat(Names.formatService(value)).isNull();
         assertThat(Names.formatMetadata(Map.of(value, value))).isNull();

@@ -22,7 +22,7 @@ class SelectorsTest {
     private static final List<Instance> ALL = List.of(ONE, TWO, THREE);
 
     @Test
-    void selectorsLetThroughWhatTheySay() {
+    void selectorsKeepOnlyMatchingInstances() {
         assertThat(InstanceSelector.all().select(ALL)).isSameAs(ALL);
         assertThat(InstanceSelector.healthy().select(ALL)).containsExactly(ONE);
         assertThat(InstanceSelector.clusters(List.of("c3", "c1")).select(ALL)).containsExactly(ONE, THREE);

@@ -60,7 +60,7 @@ class WeightedChoiceTest {
     }
 
     @Test
-    void onlyTheUsableTakePart() {
+    void unhealthyDisabledAndZeroWeightInstancesAreNeverChosen() {
         List<Instance> instances = List.of(
                 weighing(1, 0),
                 Instance.builder("10.0.0.2", 80).healthy(false).build(),
@@ -72,12 +72,12 @@ class WeightedChoiceTest {
     }
 
     @Test
-    void nothingIsChosenFromNothing() {
+    void nothingIsChosenWithoutAUsableInstance() {
         assertThat(WeightedChoice.among(List.of(weighing(1, 0))).choose(0.3)).isNull();
     }
 
     @Test
-    void endsOfTheRangeAreTaken() {
+    void theLowestAndHighestRandomNumbersChooseAnInstance() {
         WeightedChoice choice = WeightedChoice.among(List.of(weighing(1, 1), weighing(2, 3)));
 
         assertThat(choice.choose(0)).isNotNull();

@@ -50,7 +50,7 @@ class HostsTest {
                 "[::1",
                 "[1:2]"
             })
-    void otherTextIsNot(String host) {
+    void malformedHostsAreInvalid(String host) {
         assertThat(Hosts.isValid(host)).isFalse();
     }
 }

@@ -25,7 +25,7 @@ class TypedTextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a#b", "#a", "\"a", "a\"", "ann's and bob's", "\"a\"/b", "\u6570\u636e\uff08\u65b0\uff09"})
-    void suchCharactersWithinAValueStay(String text) {
+    void quotesAndCommentSignsInsideAValueAreKept(String text) {
         assertThat(TypedText.unquoted(text)).isEqualTo(text);
     }
 }

@@ -82,7 +82,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void theModuleKeeps(ArchRule rule) {
+    void theModuleObeysTheRule(ArchRule rule) {
         rule.check(MODULE);
     }
 

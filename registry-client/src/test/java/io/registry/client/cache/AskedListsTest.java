@@ -69,7 +69,7 @@ class AskedListsTest {
     }
 
     @Test
-    void whoWasThereAnHourAgoIsNotAddedToTheAnswerOfANewServer() {
+    void anInstanceSeenAnHourAgoIsNotMergedIntoANewServersList() {
         ask(newServer(), "orders", "10.0.0.1", "10.0.0.2");
         time.pass(3_600_000);
 

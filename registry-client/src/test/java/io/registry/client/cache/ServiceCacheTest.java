@@ -112,7 +112,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void whoComesBackMeanwhileWasNeverAway() {
+    void anInstanceThatReturnsDuringProbationIsNeverRemoved() {
         cache.answered(first, service(5, "10.0.0.1"));
         ListSource second = second();
         cache.answered(second, service(1));
@@ -125,7 +125,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aNewServerKnowsOfTheGoodbyesOfThoseOnlyWhomItKnew() {
+    void aNewServerDeregistersOnlyInstancesThatItHasListed() {
         cache.answered(first, service(5, "10.0.0.1", "10.0.0.2"));
         ListSource second = second();
         cache.applyUpdate(second, service(1, "10.0.0.2"), false);
@@ -135,7 +135,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aGoodbyeIsBelievedWithTheNewServerThoughEmptyListsAreNot() {
+    void aDeregistrationAppliesAfterProbationDespiteEmptyProtection() {
         ServiceCache wary = new ServiceCache("public", true, changes::add);
         wary.answered(first, service(5, "10.0.0.1"));
         ListSource second = second();
@@ -153,7 +153,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void theWordOfAConnectionThatHasGoneProvesNothing() {
+    void deferredRemovalsOfAReplacedConnectionAreIgnored() {
         cache.answered(first, service(5, "10.0.0.1"));
         ListSource second = second();
         cache.answered(second, service(1));
@@ -168,7 +168,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void aConnectionThatHasLastedIsBelieved() {
+    void removalsApplyAtOnceAfterProbation() {
         cache.answered(first, service(5, "10.0.0.1"));
         ListSource second = second();
         last(second);
@@ -186,7 +186,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void onOneConnectionWhatIsOlderIsDropped() {
+    void anOlderListOnTheSameConnectionIsDropped() {
         cache.answered(first, service(5, "10.0.0.1"));
         cache.applyUpdate(first, service(4, "10.0.0.2"), false);
 
@@ -202,7 +202,7 @@ class ServiceCacheTest {
     }
 
     @Test
-    void whatSeemsOlderByALittleIsAskedAfterAndTheAnswerCounts() {
+    void aSlightlyOlderPushIsVerifiedByAQuery() {
         cache.applyUpdate(first, service(5_000, "10.0.0.1"), false);
         assertThat(cache.applyUpdate(first, service(3_000, "10.0.0.2"), false)).isFalse();
         ServiceView doubted = Objects.requireNonNull(cache.view(ORDERS));

@@ -24,7 +24,7 @@ class BackoffTest {
     }
 
     @Test
-    void chanceTakesAwayUpToHalf() {
+    void jitterShortensTheDelayByAtMostHalf() {
         assertThat(Backoff.delay(100, 1, 0.999)).isBetween(Backoff.LAST.dividedBy(2), Backoff.LAST);
     }
 }

@@ -80,7 +80,7 @@ class NamingServiceMetricsTest {
     }
 
     @Test
-    void gaugesShowWhatIsWantedAndWhatTheServerHas() {
+    void gaugesShowWantedAndAcknowledgedRegistrations() {
         naming.registerInstance("p", "10.0.0.9", 80);
         naming.getAllInstances("s");
 
@@ -102,7 +102,7 @@ class NamingServiceMetricsTest {
     }
 
     @Test
-    void aNewConnectionIsAReconnectAndRepeatsWhatWasAskedBefore() {
+    void reconnectsAndRedoneRequestsAreCounted() {
         naming.registerInstance("p", "10.0.0.9", 80);
         naming.getAllInstances("s");
 

@@ -102,7 +102,7 @@ class NativeImageMetadataTest {
     }
 
     @Test
-    void whatGrpcLooksUpIsDeclared() throws Exception {
+    void grpcsReflectiveLookupsAreDeclared() throws Exception {
         ReflectConfig config = ReflectConfig.read();
 
         assertThat(ofGrpc()).isNotEmpty().allMatch(config::covers);
@@ -120,7 +120,7 @@ class NativeImageMetadataTest {
     }
 
     @Test
-    void connectionsOverHttpAreWanted() throws Exception {
+    void theHttpUrlProtocolIsEnabled() throws Exception {
         Properties properties = new Properties();
         try (InputStream in = Objects.requireNonNull(
                 getClass().getResourceAsStream(ReflectConfig.DIRECTORY + "native-image.properties"))) {

@@ -39,7 +39,7 @@ class ServerAddressTest {
     }
 
     @Test
-    void walkGoesRoundFromWhereItStarts() {
+    void rotationVisitsEveryServerFromAnyStart() {
         List<ServerAddress> all = List.of(ServerAddress.parse("a"), ServerAddress.parse("b"), ServerAddress.parse("c"));
         Set<ServerAddress> starts = new HashSet<>();
         for (double start : new double[] {0, 0.4, 0.99}) {

@@ -62,7 +62,7 @@ class ClientSimulationAblationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rulesSwitchedOff")
-    void itObjects(String rule, ClientTimeouts without, String objection) {
+    void theSimulationFailsWithoutTheRule(String rule, ClientTimeouts without, String objection) {
         Optional<String> found = LongStream.range(0, SEEDS)
                 .mapToObj(seed -> ClientSimulation.run(seed, without))
                 .filter(Objects::nonNull)

@@ -24,7 +24,7 @@ class ClientSimulationTest {
 
     /** A key of the server's that changes soon after a log-in, when another refusal had been about rights. */
     @Test
-    void whatHasGoneWrongOnceStaysRight() {
+    void regressionSeedsPass() {
         run(LongStream.of(310_366, 368_789));
     }
 

@@ -230,7 +230,7 @@ class ConfigTest {
     }
 
     @Test
-    void aDeletionDuringAnOutageIsBelievedOnceTheServerIsTrusted() {
+    void aDeletionDuringAnOutageAppliesAfterProbation() {
         edit("a", "one");
         world.await(subscribe("a")::isDone);
         world.crash();

@@ -87,7 +87,7 @@ class SilentMemberTest {
     }
 
     @Test
-    void ofMembersThatAllRespondLateOnlyOneIsSetUp() {
+    void onlyOneConnectionIsSetUpWhenAllMembersRespondLate() {
         start(false);
         members.forEach(member -> member.standStill(1_200));
         NamingService naming = client(Transport.GRPC);

@@ -91,14 +91,14 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void theModuleKeeps(ArchRule rule) {
+    void theModuleObeysTheRule(ArchRule rule) {
         rule.check(MODULE);
     }
 
     /** A rule that no longer sees anything would pass for ever; so each must object to the planted offences. */
     @ParameterizedTest
     @MethodSource("rules")
-    void theOffendersDoNotKeep(ArchRule rule) {
+    void aBrokenRuleIsReported(ArchRule rule) {
         assertThat(OFFENDERS).hasSizeGreaterThan(1);
 
         assertThatThrownBy(() -> rule.check(OFFENDERS))

@@ -37,7 +37,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aFreshTimeIsAboveWhatWasSeenAndAboveTheFloor() {
+    void theNextTimeExceedsSeenTimesAndTheFloor() {
         long seen = HybridClock.hybridOf(NOW + 5_000, 3);
         clock.seen(seen);
 
@@ -47,7 +47,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aLookAtTheClockIsNeverUndone() {
+    void millisNeverGoBackWithTheWallClock() {
         assertThat(clock.millis()).isEqualTo(NOW);
         wall.addAndGet(-10);
         assertThat(clock.millis()).isEqualTo(NOW);
@@ -56,7 +56,7 @@ class HybridClockTest {
     }
 
     @Test
-    void clocksThatAreWrongAreBelievedAndAbsurdOnesAreNot() {
+    void aYearOfSkewIsPlausibleButElevenAreNot() {
         assertThat(clock.isPlausible(
                         HybridClock.hybridOf(NOW + Duration.ofDays(365).toMillis(), 0)))
                 .isTrue();
@@ -67,7 +67,7 @@ class HybridClockTest {
     }
 
     @Test
-    void aNodeWhoseOwnClockWasResetStillBelievesTheOthers() {
+    void peersTimesStayPlausibleAfterALocalClockReset() {
         wall.set(0);
 
         assertThat(clock.isPlausible(HybridClock.hybridOf(NOW, 0))).isTrue();

@@ -47,7 +47,7 @@ class VersionTest {
     }
 
     @Test
-    void aTombstoneNeedsACauseOfDeathAndDataOneOfLife() {
+    void aRecordRejectsACauseThatContradictsItsData() {
         Version stamp = new Version(1, 1, 0, A, 1);
         ClientId client = new ClientId("c");
 

@@ -13,7 +13,7 @@ class ProcessClockTest {
     private final ProcessClock clock = new ProcessClock(machine);
 
     @Test
-    void whatTheProcessDidNotLiveThroughIsLeftOut() {
+    void monotonicTimeExcludesAProcessPause() {
         clock.start(timers);
         runs(10_000);
         long before = clock.monotonicMillis();
@@ -53,7 +53,7 @@ class ProcessClockTest {
     }
 
     @Test
-    void aProcessThatRunsDoesNotStandStill() {
+    void aRunningProcessReportsNoPause() {
         clock.start(timers);
 
         runs(600_000);

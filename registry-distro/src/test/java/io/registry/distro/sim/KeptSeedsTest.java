@@ -40,7 +40,7 @@ class KeptSeedsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void itIsFoundNoMore(Kept kept) {
+    void aRegressionSeedPasses(Kept kept) {
         new Simulation(Protocols.REAL).run(kept.seed());
     }
 }

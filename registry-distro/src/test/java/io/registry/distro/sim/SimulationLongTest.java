@@ -13,7 +13,7 @@ class SimulationLongTest {
     private static final long COUNT = Long.getLong("sim.count", 20_000);
 
     @Test
-    void everyNodeEndsWithTheTruth() {
+    void allNodesConvergeOnTheClientsState() {
         Totals totals = Totals.of(new Simulation(Protocols.REAL), FIRST, COUNT);
 
         assertThat(totals.failedSeeds())

@@ -19,7 +19,7 @@ class SimulationTest {
     private static final long COUNT = Long.getLong("sim.count", 300);
 
     @Test
-    void everyNodeEndsWithTheTruth() {
+    void allNodesConvergeOnTheClientsState() {
         Totals totals = Totals.of(new Simulation(Protocols.REAL), FIRST, COUNT);
 
         LOG.log(Level.INFO, "from seed {0}: {1}", Long.toString(FIRST), totals);

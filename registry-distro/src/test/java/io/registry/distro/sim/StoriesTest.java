@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoriesTest {
 
     @Test
-    void whatIsPublishedOnOneNodeIsShownOnAll() {
+    void aRegistrationReplicatesToAllNodes() {
         Scenario story =
                 Scenario.of(3).connect("x", "a", "orders").beats("y", "b").after(1);
 
@@ -21,7 +21,7 @@ class StoriesTest {
     }
 
     @Test
-    void twoNodesAreEnough() {
+    void aClusterOfTwoReplicatesRegistrationsAndRemovals() {
         Scenario story =
                 Scenario.of(2).connect("x", "a", "orders").beats("y", "b").after(1);
         assertThat(story.shownEverywhere()).containsExactly("x", "y");
@@ -32,7 +32,7 @@ class StoriesTest {
     }
 
     @Test
-    void oneNodeIsEnough() {
+    void aSingleNodeServesItsRegistrations() {
         Scenario story =
                 Scenario.of(1).connect("x", "a", "orders").beats("y", "a").after(20);
 
@@ -40,7 +40,7 @@ class StoriesTest {
     }
 
     @Test
-    void aMajorityForgetsWhatIsCutOffAndAMinorityKeepsEverything() {
+    void onlyTheMajorityExpiresClientsAcrossAPartition() {
         Scenario story = Scenario.of(3)
                 .connect("x", "a", "orders")
                 .connect("z", "c", "orders")
@@ -69,7 +69,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatWasWithdrawnInThePlaceOfADeadOwnerIsSoonKnownToWhoWasCutOffMeanwhile() {
+    void aDeregistrationAfterTheOwnersCrashReachesARejoiningNode() {
         Scenario story = Scenario.of(3).beats("y", "a").after(10);
         String owner = story.owner("y");
         String here = story.another(owner);
@@ -86,7 +86,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatFellSilentDuringALongPartitionIsGoneSoonAfterIt() {
+    void anExpiryDuringALongPartitionReachesARejoiningNode() {
         Scenario story = Scenario.of(3).beats("y", "a").after(10);
         String owner = story.owner("y");
         String away = story.another(owner);
@@ -102,7 +102,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatDiedWithItsNodeIsForgottenAfterTheLease() {
+    void aClientThatDiesWithItsNodeExpiresAfterTheLease() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
 
         story.dies("x").crash("a").after(25);
@@ -114,7 +114,7 @@ class StoriesTest {
 
     /** Or two nodes that start again and again would keep the dead for ever. */
     @Test
-    void whatANodeHearsOfOrphansWhenItStartsStaysNoLongerThanElsewhere() {
+    void loadingAnOrphanFromAPeerDoesNotExtendItsLease() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
 
         story.dies("x").crash("a").after(15).crash("c").restart("c").untilReady("c");
@@ -128,7 +128,7 @@ class StoriesTest {
     }
 
     @Test
-    void anOwnerThatReturnsIsBelievedAboutItsEarlierLife() {
+    void aRestartedOwnersDeadClientExpiresEverywhere() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
 
         story.dies("x").crash("a").after(1).restart("a").after(25);
@@ -154,7 +154,7 @@ class StoriesTest {
     }
 
     @Test
-    void aMessageOfAnEarlierLifeIsNotListenedTo() {
+    void aMessageFromAnEarlierIncarnationIsIgnored() {
         Scenario story =
                 Scenario.of(3).clog("a", "b", 20).connect("x", "a", "orders").after(1);
 
@@ -219,7 +219,7 @@ class StoriesTest {
 
     /** No node received the heartbeats that it missed: its clients have not timed out. */
     @Test
-    void anInstanceThatBeatsIsNotSilentForANodeThatStoodStill() {
+    void aPauseOfTheOwnerDoesNotExpireAHeartbeatingInstance() {
         Scenario story = Scenario.of(3).beats("y", "b").after(10);
         String owner = story.owner("y");
 
@@ -240,7 +240,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatDiedWhileItsNodeStoodStillDoesNotReturnWithIt() {
+    void aResumedNodeDoesNotResurrectAClosedConnection() {
         Scenario story = Scenario.of(3).connect("x", "a", "orders").after(1);
 
         story.freezes("a", 60).after(1).closes("x").after(58);
@@ -266,7 +266,7 @@ class StoriesTest {
     }
 
     @Test
-    void aLoneNodeShowsWhatItShowedBeforeItsRestart() {
+    void aSingleNodeKeepsItsInstancesAcrossAWarmRestart() {
         Scenario story =
                 Scenario.of(1).connect("x", "a", "orders").beats("y", "a").after(20);
 
@@ -277,7 +277,7 @@ class StoriesTest {
     }
 
     @Test
-    void aCrashLoopDoesNotKeepTheDead() {
+    void aDeadClientExpiresDespiteACrashLoop() {
         Scenario story = Scenario.of(1).connect("x", "a", "orders").after(20);
 
         story.dies("x");
@@ -306,7 +306,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatARemovedMemberOwnedGoes() {
+    void aRemovedMembersClientsExpire() {
         Scenario story = Scenario.of(3)
                 .connect("x", "a", "orders")
                 .connect("z", "b", "orders")
@@ -319,7 +319,7 @@ class StoriesTest {
     }
 
     @Test
-    void whatIsDeregisteredStaysAwayAlthoughItStillBeats() {
+    void aLateHeartbeatDoesNotUndoADeregistration() {
         Scenario story = Scenario.of(3).beats("y", "b").after(20);
 
         story.instance("y").deregister();
@@ -341,7 +341,7 @@ class StoriesTest {
     }
 
     @Test
-    void aChangeOfALargeClientTravelsAlone() {
+    void aChangeOfALargeClientIsSentAsADelta() {
         Scenario story = Scenario.of(3);
         String[] services = new String[1_000];
         for (int i = 0; i < services.length; i++) {
@@ -362,7 +362,7 @@ class StoriesTest {
 
     /** Before the partition, and after, y is with a node that is right; in between with one whose clock is ahead. */
     @Test
-    void ofTwoContentsRegisteredApartTheClientIsAsked() {
+    void theLaterRegistrationWinsAfterAPartitionDespiteClockSkew() {
         Scenario story = Scenario.of(3).beats("y", "b").after(10);
         story.world().memberNodes().get(2).wall().jump(20_000);
         story.partition("c | a b").livesWith("y", "c").registers("y", "early").after(8);
@@ -376,7 +376,7 @@ class StoriesTest {
     }
 
     @Test
-    void aNodeWithAWrongClockIsBelievedAllTheSame() {
+    void writesReplicateDespiteClockJumps() {
         Scenario story =
                 Scenario.of(3).beats("y", "b").connect("x", "a", "orders").after(10);
         story.world().memberNodes().get(0).wall().jump(3_600_000);

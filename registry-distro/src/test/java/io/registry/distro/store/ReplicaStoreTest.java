@@ -97,7 +97,7 @@ class ReplicaStoreTest {
     }
 
     @Test
-    void aTombstoneOfALaterWriteCountsAsYoung() {
+    void aLaterTombstoneRestartsTheRetention() {
         merge(record("a", 1, null), 10);
         merge(record("b", 1, null), 20);
         merge(record("a", 2, null), 30);

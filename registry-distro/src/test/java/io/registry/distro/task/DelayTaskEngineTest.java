@@ -72,7 +72,7 @@ class DelayTaskEngineTest {
     }
 
     @Test
-    void theLaterTaskStandsForBothUnlessItSpecifiesOtherwise() {
+    void mergingKeepsTheLaterTaskByDefault() {
         engine.submit("a", Duration.ofMillis(10), () -> ran.add("old"));
         engine.submit("a", Duration.ofMillis(10), () -> ran.add("new"));
 

@@ -61,7 +61,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void theModuleKeeps(ArchRule rule) {
+    void theModuleObeysTheRule(ArchRule rule) {
         rule.check(MODULE);
     }
 

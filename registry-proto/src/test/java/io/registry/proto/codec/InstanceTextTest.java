@@ -33,7 +33,7 @@ class InstanceTextTest {
     }
 
     @Test
-    void anIdOfItsOwnIsKept() throws MalformedBodyException {
+    void aCustomInstanceIdIsKept() throws MalformedBodyException {
         Instance instance = Instance.builder("10.0.0.1", 80).id("mine").build();
 
         assertThat(InstanceText.read(InstanceJson.encode(instance, ORDERS), ORDERS.groupedName()))
@@ -51,7 +51,7 @@ class InstanceTextTest {
     }
 
     @Test
-    void whatIsNoInstanceIsRefused() {
+    void aMalformedInstanceIsRejected() {
         assertRefused("{\"ip\":\"10.0.0.1\",\"port\":80}{}", "more than one JSON value");
         assertRefused("{\"ip\":\"10.0.0.1\",\"port\":65536}", "port: 65536 (expected: 0..65535)");
         assertRefused("[]", "(expected: an object)");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PayloadDecoderTest {
 
     @Test
-    void whatIsMissingHasItsDefault() throws MalformedBodyException {
+    void missingPropertiesHaveTheirDefaults() throws MalformedBodyException {
         assertThat(decode("InstanceRequest", "{\"instance\":{}}"))
                 .isEqualTo(new InstanceRequest(
                         "public",
@@ -48,7 +48,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void nullIsNothingForAnObjectAndZeroForAPrimitive() throws MalformedBodyException {
+    void nullMeansAbsentForObjectsAndZeroForPrimitives() throws MalformedBodyException {
         String instance = "{\"instanceId\":null,\"ip\":null,\"port\":null,\"weight\":null,\"healthy\":null,"
                 + "\"enabled\":null,\"ephemeral\":null,\"clusterName\":null,\"serviceName\":null,\"metadata\":null}";
 
@@ -76,7 +76,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void whatAnApplicationSetIsKept() throws MalformedBodyException {
+    void explicitInstancePropertiesAreKept() throws MalformedBodyException {
         WireInstance instance =
                 instanceOf("{\"instanceId\":\"mine\",\"serviceName\":\"svc\",\"healthy\":false,\"enabled\":false,"
                         + "\"metadata\":{\"b\":\"\\u4e2d\",\"a\":\"2\"}}");
@@ -105,7 +105,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void scalarsAreTakenForOneAnotherAsTheProtocolsServersDo() throws MalformedBodyException {
+    void scalarsAreCoercedAsInNacos() throws MalformedBodyException {
         WireInstance instance = instanceOf("{\"port\":\"8080\",\"weight\":2,\"healthy\":\"false\",\"enabled\":1,"
                 + "\"metadata\":{\"n\":1,\"d\":1.50,\"b\":true}}");
 
@@ -117,7 +117,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void yesAndNoHaveTheWordsThatTheyHaveOverHttp() throws MalformedBodyException {
+    void booleansHaveTheSameSpellingsAsOverHttp() throws MalformedBodyException {
         for (String yes : new String[] {"true", "1", "\"TRUE\"", "\"1\"", "\"yes\"", "\"on\""}) {
             assertThat(instanceOf("{\"enabled\":" + yes + "}").enabled())
                     .as(yes)
@@ -129,7 +129,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void aWholeNumberMayBeWrittenWithAFractionThatIsNone() throws MalformedBodyException {
+    void anIntegerMayHaveAZeroFractionOrAnExponent() throws MalformedBodyException {
         assertThat(instanceOf("{\"port\":8080.0}").port()).isEqualTo(8080);
         assertThat(instanceOf("{\"port\":8.08e3}").port()).isEqualTo(8080);
     }
@@ -152,7 +152,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void valuesOutOfRangeAreForTheServerToJudge() throws MalformedBodyException {
+    void valuesOutOfRangeAreDecodedWithoutValidation() throws MalformedBodyException {
         assertThat(instanceOf("{\"port\":70000}").port()).isEqualTo(70_000);
         assertThat(instanceOf("{\"port\":-1}").port()).isEqualTo(-1);
         assertThat(instanceOf("{\"weight\":1e999}").weight()).isInfinite();
@@ -242,7 +242,7 @@ class PayloadDecoderTest {
     }
 
     @Test
-    void theBoundsAreKept() throws MalformedBodyException {
+    void bodiesBeyondTheParsersLimitsAreMalformed() throws MalformedBodyException {
         decode("InstanceRequest", string(BodyParser.STRING_MAX));
         decode("InstanceRequest", nested(BodyParser.NESTING_MAX - 1));
 

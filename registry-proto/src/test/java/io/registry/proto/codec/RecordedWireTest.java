@@ -131,7 +131,7 @@ class RecordedWireTest {
             new Ack("NamingFuzzyWatchChangeNotifyResponse", 200, 0, null, "4"));
 
     @Test
-    void whatServersSentIsWrittenByteForByte() {
+    void serverMessagesMatchTheRecordingByteForByte() {
         Stream<Recorded> recorded = Recorded.all().stream().filter(message -> !isRequest(message) && !isAck(message));
 
         Stream<Recorded> written = WRITTEN.stream()
@@ -142,7 +142,7 @@ class RecordedWireTest {
     }
 
     @Test
-    void whatClientsAskedIsRead() throws MalformedBodyException {
+    void recordedRequestsAreDecoded() throws MalformedBodyException {
         List<RequestPayload> read = new ArrayList<>();
         for (Recorded message : Recorded.all()) {
             if (isRequest(message)) {
@@ -154,7 +154,7 @@ class RecordedWireTest {
     }
 
     @Test
-    void whatClientsAskedIsWrittenButForPropertiesThatServersIgnore() {
+    void requestsMatchTheRecordingExceptForIgnoredProperties() {
         List<JsonNode> recorded = Recorded.all().stream()
                 .filter(RecordedWireTest::isRequest)
                 .map(message -> withoutComputed(message.body()))

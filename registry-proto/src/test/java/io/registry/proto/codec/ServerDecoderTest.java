@@ -85,7 +85,7 @@ class ServerDecoderTest {
     }
 
     @Test
-    void anyListIsReadAsIfNothingWereKnown() throws Exception {
+    void incrementalDecodingEqualsFullDecoding() throws Exception {
         Random random = new Random(3);
         HostList known = HostList.EMPTY;
         for (int round = 0; round < 200; round++) {
@@ -110,7 +110,7 @@ class ServerDecoderTest {
     }
 
     @Test
-    void oneChangeAmongManyCostsOneReading() throws Exception {
+    void onlyChangedHostsAreDecodedAgain() throws Exception {
         List<String> hosts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             hosts.add(host("10.0.0." + i, "1.0"));
@@ -130,7 +130,7 @@ class ServerDecoderTest {
     }
 
     @Test
-    void shorterListIsAnotherList() throws Exception {
+    void aPrefixOfTheKnownListDropsTheOtherHosts() throws Exception {
         HostList before = read(push(host("10.0.0.1", "1.0"), host("10.0.0.2", "2.0")), HostList.EMPTY)
                 .hosts();
 
@@ -140,7 +140,7 @@ class ServerDecoderTest {
     }
 
     @Test
-    void idOfItsOwnIsKept() throws Exception {
+    void aCustomInstanceIdIsKept() throws Exception {
         String custom = host("10.0.0.1", "1.0").replace("10.0.0.1#80#c1#g@@s", "mine");
 
         assertThat(read(push(custom), HostList.EMPTY).hosts().instances())

@@ -76,7 +76,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void partsOfEverySizeSurviveTheWayThere() throws MalformedEnvelopeException {
+    void partsOfEverySizeSurviveARoundTrip() throws MalformedEnvelopeException {
         for (int size : new int[] {0, 1, 127, 128, 129, 16_383, 16_384, 2_097_151, 2_097_152}) {
             byte[] part = new byte[size];
             Arrays.fill(part, (byte) 'x');
@@ -119,7 +119,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void ofARepeatedFieldTheLastCounts() throws MalformedEnvelopeException {
+    void theLastValueOfARepeatedFieldWins() throws MalformedEnvelopeException {
         Envelope envelope =
                 Envelope.decode(hex("12 03 1a 01 41 1a 03 12 01 61 12 06 1a 01 42 1a 01 43 1a 03 12 01 62"));
 

@@ -90,7 +90,7 @@ class MarshallerTest {
     }
 
     @Test
-    void ofAStreamThatKnowsItsLengthExactlyThatMuchIsRead() {
+    void aStreamOfKnownLengthIsNotReadBeyondIt() {
         byte[] message = PUSH.toBytes();
         KnownStream stream = new KnownStream(Arrays.copyOf(message, message.length + 5), message.length);
 

@@ -55,7 +55,7 @@ class InstanceJsonTest {
     }
 
     @Test
-    void aServiceIsItsHeadItsHostsAndItsTail() {
+    void headHostsAndTailJoinToTheServicesJson() {
         byte[] a = "{\"ip\":\"a\"}".getBytes(StandardCharsets.UTF_8);
         byte[] b = "{\"ip\":\"b\"}".getBytes(StandardCharsets.UTF_8);
 

@@ -69,7 +69,7 @@ class Utf8JsonTest {
     }
 
     @Test
-    void whatMustBeEscapedIs() {
+    void quotesBackslashesAndControlCharactersAreEscaped() {
         String json =
                 new Utf8Json().value("\"\\/\b\t\n\f\r\u0000\u001f\u007f\u2028").toString();
 
