@@ -79,26 +79,23 @@ final class AccessRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/access", Access.OPEN)
-                .get(
-                        "/mode",
-                        Operation.of("Returns the access mode.", call -> RecordJson.success(mode))
-                                .returns(Mode.class))
+                .get("/mode", modeOperation())
                 .with(Access.ANY_USER)
-                .get(
-                        "/grants",
-                        Operation.of(
-                                        "Lists the caller's permissions; in the mode open, one for everything.",
-                                        call -> RecordJson.success(policy.grants(call.caller())))
-                                .returns(Grant[].class))
+                .get("/grants", grantsOperation())
                 .with(Access.ADMINISTER)
-                .get(
-                        "/denials",
-                        Operation.of(
-                                        "Lists the access reports of all members, with the permissions that are lacking.",
-                                        this::denials)
-                                .params(LISTING)
-                                .returns(Page.class, Row.class),
-                        Watch.ACROSS_MEMBERS);
+                .get("/denials", denialsOperation(), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation modeOperation() {
+        return Operation.of("Returns the access mode.", call -> RecordJson.success(mode))
+                .returns(Mode.class);
+    }
+
+    private Operation grantsOperation() {
+        return Operation.of(
+                        "Lists the caller's permissions; in the mode open, one for everything.",
+                        call -> RecordJson.success(policy.grants(call.caller())))
+                .returns(Grant[].class);
     }
 
     private Row row(DenialReport.Line line) {
@@ -111,6 +108,14 @@ final class AccessRoutes {
                 line.lastMillis(),
                 account != null && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
                 account == null ? List.of() : List.copyOf(account.roles()));
+    }
+
+    private Operation denialsOperation() {
+        return Operation.of(
+                        "Lists the access reports of all members, with the permissions that are lacking.",
+                        this::denials)
+                .params(LISTING)
+                .returns(Page.class, Row.class);
     }
 
     private Response denials(HttpCall call) {

@@ -117,52 +117,26 @@ final class BrowseRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.ANY_USER)
-                .get(
-                        "/catalog",
-                        Operation.of(
-                                        "Lists the services that the user may see, with counts.",
-                                        routes.limited(this::catalog))
-                                .params(NAMESPACE, LISTING)
-                                .returns(Page.class, ServiceRow.class),
-                        Watch.LOCAL)
-                .get(
-                        "/search",
-                        Operation.of(
-                                        "Finds up to 8 each of services, addresses, applications, users and configuration entries.",
-                                        routes.limitedAcrossMembers(this::search))
-                                .params(SEARCH)
-                                .returns(Hits.class))
+                .get("/catalog", catalogOperation(routes), Watch.LOCAL)
+                .get("/search", searchOperation(routes))
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/catalog/service",
-                        Operation.of("Lists the instances of a service, as registered and as shown.", this::service)
-                                .params(ServiceNames.SERVICE, InstanceRows.LISTING)
-                                .returns(ServiceDetail.class),
-                        Watch.LOCAL)
+                .get("/catalog/service", serviceOperation(), Watch.LOCAL)
                 .with(Access.inspect(Subject.ALL))
-                .get(
-                        "/address",
-                        Operation.of(
-                                        "Lists the instances of an address or client, and its first 50 subscriptions.",
-                                        routes.limitedAcrossMembers(this::address))
-                                .params(IP, PORT, CLIENT, InstanceRows.LISTING)
-                                .returns(AtAddress.class),
-                        Watch.ACROSS_MEMBERS)
+                .get("/address", addressOperation(routes), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE_OR_ALL))
-                .get(
-                        "/consumers",
-                        Operation.of(
-                                        "Lists the subscriptions on all members with their revisions, up to row 2,000.",
-                                        routes.limitedAcrossMembers(this::consumers))
-                                .params(ServiceScope.PARAMS, CONSUMER, HELD_IP, PORT, BEHIND, Consumers.LISTING)
-                                .returns(Consumers.Found.class),
-                        Watch.ACROSS_MEMBERS);
+                .get("/consumers", consumersOperation(routes), Watch.ACROSS_MEMBERS);
     }
 
     private Predicate<ServiceKey> visibleTo(Principal caller) {
         return policy.mayInspect(caller, Resource.EVERYTHING)
                 ? any -> true
                 : key -> policy.mayInspect(caller, Resource.of(key));
+    }
+
+    private Operation catalogOperation(Routes routes) {
+        return Operation.of("Lists the services that the user may see, with counts.", routes.limited(this::catalog))
+                .params(NAMESPACE, LISTING)
+                .returns(Page.class, ServiceRow.class);
     }
 
     private Response catalog(HttpCall call) {
@@ -185,6 +159,12 @@ final class BrowseRoutes {
                         : listing.page(found.stream().map(row).toList(), order, found.size()));
     }
 
+    private Operation serviceOperation() {
+        return Operation.of("Lists the instances of a service, as registered and as shown.", this::service)
+                .params(ServiceNames.SERVICE, InstanceRows.LISTING)
+                .returns(ServiceDetail.class);
+    }
+
     private Response service(HttpCall call) {
         Params params = call.params();
         ServiceView view = services.viewOrAbsent(params.get(ServiceNames.SERVICE));
@@ -196,6 +176,14 @@ final class BrowseRoutes {
                 view.payload(Selection.ALL).reachProtectionThreshold(),
                 view.revision() == 0 ? null : dns.nameOf(view.key()),
                 InstanceRows.page(instances.of(view.key()), params.get(InstanceRows.LISTING))));
+    }
+
+    private Operation addressOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the instances of an address or client, and its first 50 subscriptions.",
+                        routes.limitedAcrossMembers(this::address))
+                .params(IP, PORT, CLIENT, InstanceRows.LISTING)
+                .returns(AtAddress.class);
     }
 
     private Response address(HttpCall call) {
@@ -216,6 +204,14 @@ final class BrowseRoutes {
                 subscriptions.unreachable());
     }
 
+    private Operation consumersOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the subscriptions on all members with their revisions, up to row 2,000.",
+                        routes.limitedAcrossMembers(this::consumers))
+                .params(ServiceScope.PARAMS, CONSUMER, HELD_IP, PORT, BEHIND, Consumers.LISTING)
+                .returns(Consumers.Found.class);
+    }
+
     private Response consumers(HttpCall call) {
         Params params = call.params();
         // A port without an ip is reported as that, even if it is no number.
@@ -232,6 +228,14 @@ final class BrowseRoutes {
                 params.get(BEHIND),
                 params.get(Consumers.LISTING)));
         return RecordJson.success(merged.found(), merged.unreachable());
+    }
+
+    private Operation searchOperation(Routes routes) {
+        return Operation.of(
+                        "Finds up to 8 each of services, addresses, applications, users and configuration entries.",
+                        routes.limitedAcrossMembers(this::search))
+                .params(SEARCH)
+                .returns(Hits.class);
     }
 
     private Response search(HttpCall call) {

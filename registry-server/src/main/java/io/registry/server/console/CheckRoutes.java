@@ -69,14 +69,15 @@ final class CheckRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.inspect(Subject.SERVICE))
-                .get(
-                        "/checks",
-                        Operation.of(
-                                        "Lists a service's persistent instances with their latest health check, unhealthy ones first.",
-                                        routes.limitedAcrossMembers(this::checks))
-                                .params(ServiceNames.SERVICE, LISTING)
-                                .returns(Checks.class),
-                        Watch.ACROSS_MEMBERS);
+                .get("/checks", checksOperation(routes), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation checksOperation(Routes routes) {
+        return Operation.of(
+                        "Lists a service's persistent instances with their latest health check, unhealthy ones first.",
+                        routes.limitedAcrossMembers(this::checks))
+                .params(ServiceNames.SERVICE, LISTING)
+                .returns(Checks.class);
     }
 
     private Response checks(HttpCall call) {

@@ -45,30 +45,36 @@ final class ConsoleFiles {
         List.of("/", "/index.html", "/console", OPEN_API)
                 .forEach(prefix -> routes.mount(prefix, NacosDialect.V1, Gate.OPEN));
         routes.under("", Access.OPEN)
-                .get(
-                        "/",
-                        Operation.of("Returns the console's page.", this::page).returnsFile(HTML))
-                .get(
-                        "/index.html",
-                        Operation.of("Redirects to the console's page.", call -> TO_PAGE)
-                                .returnsFile(HTML))
-                .get(
-                        "/console/{**}",
-                        Operation.of("Returns a file of the console.", this::file)
-                                .returnsFile("*/*"))
-                .get(
-                        OPEN_API,
-                        Operation.of("Returns this description of the API.", this::openApi)
-                                .returnsBare(Map.class, String.class, Object.class));
+                .get("/", pageOperation())
+                .get("/index.html", redirectOperation())
+                .get("/console/{**}", fileOperation())
+                .get(OPEN_API, openApiOperation());
+    }
+
+    private static Operation redirectOperation() {
+        return Operation.of("Redirects to the console's page.", call -> TO_PAGE).returnsFile(HTML);
+    }
+
+    private Operation pageOperation() {
+        return Operation.of("Returns the console's page.", this::page).returnsFile(HTML);
     }
 
     private Response page(HttpCall call) {
         return serve(call, "/console/index.html", HTML);
     }
 
+    private Operation fileOperation() {
+        return Operation.of("Returns a file of the console.", this::file).returnsFile("*/*");
+    }
+
     private Response file(HttpCall call) {
         Matcher path = PATH.matcher(call.path());
         return path.matches() ? serve(call, call.path(), Objects.requireNonNull(TYPES.get(path.group(1)))) : missing();
+    }
+
+    private Operation openApiOperation() {
+        return Operation.of("Returns this description of the API.", this::openApi)
+                .returnsBare(Map.class, String.class, Object.class);
     }
 
     private Response openApi(HttpCall call) {

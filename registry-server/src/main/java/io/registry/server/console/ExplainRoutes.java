@@ -99,15 +99,15 @@ final class ExplainRoutes {
         // Only the administrator may learn the permissions of others.
         Access access =
                 Access.inspect(Subject.SERVICE).except(call -> call.params().get(USER) != null, Rule.ADMINISTER);
-        routes.under("/v3/admin/ns", access)
-                .get(
-                        "/explain",
-                        Operation.of(
-                                        "Explains why a consumer is or is not shown an instance.",
-                                        routes.limitedAcrossMembers(this::explain))
-                                .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, USER)
-                                .returns(Explanation.class),
-                        Watch.ACROSS_MEMBERS);
+        routes.under("/v3/admin/ns", access).get("/explain", explainOperation(routes), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation explainOperation(Routes routes) {
+        return Operation.of(
+                        "Explains why a consumer is or is not shown an instance.",
+                        routes.limitedAcrossMembers(this::explain))
+                .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, USER)
+                .returns(Explanation.class);
     }
 
     private Response explain(HttpCall call) {

@@ -119,14 +119,15 @@ final class GraphRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns", Access.inspect(Subject.SERVICE))
-                .get(
-                        "/graph",
-                        Operation.of(
-                                        "Lists up to 100 each of a service's callers and callees, from the subscriptions on all members.",
-                                        routes.limitedAcrossMembers(this::graph))
-                                .params(ServiceNames.SERVICE)
-                                .returns(Graph.class),
-                        Watch.ACROSS_MEMBERS);
+                .get("/graph", graphOperation(routes), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation graphOperation(Routes routes) {
+        return Operation.of(
+                        "Lists up to 100 each of a service's callers and callees, from the subscriptions on all members.",
+                        routes.limitedAcrossMembers(this::graph))
+                .params(ServiceNames.SERVICE)
+                .returns(Graph.class);
     }
 
     private Response graph(HttpCall call) {

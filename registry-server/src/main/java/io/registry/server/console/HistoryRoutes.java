@@ -91,23 +91,18 @@ final class HistoryRoutes {
         Access access = Access.inspect(Subject.SERVICE_OR_ALL)
                 .except(call -> call.params().get(AUDIT), Rule.ADMINISTER);
         routes.under("/v3/admin/ns/history", access)
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists the audit logs of all members, merged, newest first.",
-                                        routes.limitedAcrossMembers(this::history))
-                                .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM)
-                                .params(AuditParams.FROM, AuditParams.TO, AUDIT, LIMIT, BEFORE)
-                                .returns(History.class),
-                        Watch.ACROSS_MEMBERS)
+                .get("", historyOperation(routes), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/service",
-                        Operation.of(
-                                        "Lists the registrations of a service at a past time, without weights, overrides or drains.",
-                                        routes.limited(this::past))
-                                .params(ServiceNames.SERVICE, AT, LISTING)
-                                .returns(Past.class));
+                .get("/service", pastOperation(routes));
+    }
+
+    private Operation historyOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the audit logs of all members, merged, newest first.",
+                        routes.limitedAcrossMembers(this::history))
+                .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM)
+                .params(AuditParams.FROM, AuditParams.TO, AUDIT, LIMIT, BEFORE)
+                .returns(History.class);
     }
 
     private Response history(HttpCall call) {
@@ -152,6 +147,14 @@ final class HistoryRoutes {
             }
         }
         return cursors;
+    }
+
+    private Operation pastOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the registrations of a service at a past time, without weights, overrides or drains.",
+                        routes.limited(this::past))
+                .params(ServiceNames.SERVICE, AT, LISTING)
+                .returns(Past.class);
     }
 
     private Response past(HttpCall call) {

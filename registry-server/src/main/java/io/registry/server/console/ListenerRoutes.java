@@ -70,15 +70,7 @@ final class ListenerRoutes {
                 call.params().text("namespaceId", ""),
                 call.params().text("groupName", Resource.ALL),
                 call.params().text("dataId", Resource.ALL))));
-        routes.under("/v3/admin/cs/config", access)
-                .get(
-                        "/listeners",
-                        Operation.of(
-                                        "Lists the listeners of an entry, up to row 2,000, and whether each has its newest text.",
-                                        routes.limitedAcrossMembers(this::listeners))
-                                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, LISTING)
-                                .returns(Listeners.class),
-                        Watch.ACROSS_MEMBERS);
+        routes.under("/v3/admin/cs/config", access).get("/listeners", listenersOperation(routes), Watch.ACROSS_MEMBERS);
     }
 
     private Part local(Query query, ConfigListeners.Polls polls, String member) {
@@ -100,6 +92,14 @@ final class ListenerRoutes {
                 rows.size(),
                 (int) rows.stream().filter(row -> !row.current()).count(),
                 rows.stream().limit(depth).toList());
+    }
+
+    private Operation listenersOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the listeners of an entry, up to row 2,000, and whether each has its newest text.",
+                        routes.limitedAcrossMembers(this::listeners))
+                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, LISTING)
+                .returns(Listeners.class);
     }
 
     private Response listeners(HttpCall call) {

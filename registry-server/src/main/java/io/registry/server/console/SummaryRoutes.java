@@ -80,28 +80,26 @@ final class SummaryRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin", Access.inspect(Subject.ALL))
-                .get(
-                        "/core/state/summary",
-                        Operation.of(
-                                        "Returns the counts and replication state of all members, and the changes of the last 15 minutes.",
-                                        call -> summary())
-                                .returns(Summary.class),
-                        Watch.ACROSS_MEMBERS)
+                .get("/core/state/summary", summaryOperation(), Watch.ACROSS_MEMBERS)
                 .with(Access.ANY_USER)
-                .get(
-                        "/core/state/features",
-                        Operation.of(
-                                        "Says which optional features with a screen of their own this member runs.",
-                                        call -> RecordJson.success(new Features(sources.mirror())))
-                                .returns(Features.class))
+                .get("/core/state/features", featuresOperation())
                 .with(Access.operate(Subject.SERVICE))
-                .delete(
-                        "/ns/hold/everywhere",
-                        Operation.of(
-                                        "Ends the hold of a service on all members, and returns how many instances each released.",
-                                        this::releaseEverywhere)
-                                .params(ServiceNames.SERVICE)
-                                .returns(Map.class, String.class, Integer.class));
+                .delete("/ns/hold/everywhere", releaseEverywhereOperation());
+    }
+
+    private Operation featuresOperation() {
+        return Operation.of(
+                        "Says which optional features with a screen of their own this member runs.",
+                        call -> RecordJson.success(new Features(sources.mirror())))
+                .returns(Features.class);
+    }
+
+    private Operation releaseEverywhereOperation() {
+        return Operation.of(
+                        "Ends the hold of a service on all members, and returns how many instances each released.",
+                        this::releaseEverywhere)
+                .params(ServiceNames.SERVICE)
+                .returns(Map.class, String.class, Integer.class);
     }
 
     private Response releaseEverywhere(HttpCall call) {
@@ -129,6 +127,13 @@ final class SummaryRoutes {
                 links,
                 sources.version(),
                 sources.startedMillis());
+    }
+
+    private Operation summaryOperation() {
+        return Operation.of(
+                        "Returns the counts and replication state of all members, and the changes of the last 15 minutes.",
+                        call -> summary())
+                .returns(Summary.class);
     }
 
     private Response summary() {

@@ -10,6 +10,9 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.eureka.EurekaBodies.ApplicationBody;
+import io.registry.server.eureka.EurekaBodies.ApplicationsBody;
+import io.registry.server.eureka.EurekaBodies.InstanceBody;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
@@ -69,46 +72,13 @@ final class ListRoutes {
     }
 
     void addTo(RouteGroup routes, Input[] scope) {
-        Class<?> many = EurekaBodies.ApplicationsBody.class;
-        Class<?> one = EurekaBodies.InstanceBody.class;
-        routes.get(
-                        "/apps",
-                        read("Lists all instances.", "list", this::all, many, scope)
-                                .params(REGIONS))
-                .get(
-                        "/apps/delta",
-                        read("Lists the changes of the last three minutes.", "delta", this::delta, many, scope)
-                                .params(REGIONS))
-                .get(
-                        "/apps/{app}",
-                        read(
-                                        "Lists an application's instances.",
-                                        "query",
-                                        this::application,
-                                        EurekaBodies.ApplicationBody.class,
-                                        scope)
-                                .params(APP))
-                .get(
-                        "/apps/{app}/{id}",
-                        read("Returns an instance.", "query", this::instance, one, scope)
-                                .params(APP, ID))
-                .get(
-                        "/instances/{id}",
-                        read("Finds an instance in all applications.", "query", this::anyInstance, one, scope)
-                                .params(ID))
-                .get(
-                        "/vips/{vip}",
-                        read("Lists the instances of a `vipAddress`.", "query", call -> vip(call, false), many, scope)
-                                .params(VIP, REGIONS))
-                .get(
-                        "/svips/{vip}",
-                        read(
-                                        "Lists the instances of a `secureVipAddress`.",
-                                        "query",
-                                        call -> vip(call, true),
-                                        many,
-                                        scope)
-                                .params(VIP, REGIONS));
+        routes.get("/apps", allOperation(scope))
+                .get("/apps/delta", deltaOperation(scope))
+                .get("/apps/{app}", applicationOperation(scope))
+                .get("/apps/{app}/{id}", instanceOperation(scope))
+                .get("/instances/{id}", anyInstanceOperation(scope))
+                .get("/vips/{vip}", vipOperation(scope))
+                .get("/svips/{vip}", secureVipOperation(scope));
     }
 
     private Operation read(String summary, String call, Handler handler, Class<?> body, Input[] scope) {
@@ -118,12 +88,22 @@ final class ListRoutes {
                 .returnsFile("application/xml");
     }
 
+    private Operation allOperation(Input[] scope) {
+        return read("Lists all instances.", "list", this::all, ApplicationsBody.class, scope)
+                .params(REGIONS);
+    }
+
     private Response all(HttpCall call) {
         View view = view(call);
         return view.document("apps", writer -> {
             ApplicationList all = view.all();
             writer.applications(WITH_DELTAS, all.hash(), all);
         });
+    }
+
+    private Operation deltaOperation(Input[] scope) {
+        return read("Lists the changes of the last three minutes.", "delta", this::delta, ApplicationsBody.class, scope)
+                .params(REGIONS);
     }
 
     /** The entries go with every hash, because Node's client ignores it. */
@@ -148,6 +128,26 @@ final class ListRoutes {
                         "no delta", writer -> writer.applications(WITH_DELTAS, FETCH_ALL, ApplicationList.EMPTY));
     }
 
+    private Operation vipOperation(Input[] scope) {
+        return read(
+                        "Lists the instances of a `vipAddress`.",
+                        "query",
+                        call -> vip(call, false),
+                        ApplicationsBody.class,
+                        scope)
+                .params(VIP, REGIONS);
+    }
+
+    private Operation secureVipOperation(Input[] scope) {
+        return read(
+                        "Lists the instances of a `secureVipAddress`.",
+                        "query",
+                        call -> vip(call, true),
+                        ApplicationsBody.class,
+                        scope)
+                .params(VIP, REGIONS);
+    }
+
     private Response vip(HttpCall call, boolean secure) {
         View view = view(call);
         String vip = call.variable(VIP);
@@ -156,6 +156,11 @@ final class ListRoutes {
                     ApplicationList.of(view.all().instances().filter(each -> each.hasVip(vip, secure)));
             writer.applications(WITHOUT_DELTAS, chosen.hash(), chosen);
         });
+    }
+
+    private Operation applicationOperation(Input[] scope) {
+        return read("Lists an application's instances.", "query", this::application, ApplicationBody.class, scope)
+                .params(APP);
     }
 
     private Response application(HttpCall call) {
@@ -171,10 +176,20 @@ final class ListRoutes {
         return view.document("apps/" + name, writer -> writer.application(name, shown));
     }
 
+    private Operation instanceOperation(Input[] scope) {
+        return read("Returns an instance.", "query", this::instance, InstanceBody.class, scope)
+                .params(APP, ID);
+    }
+
     /** Reads the current views, so that a script sees its own change at once. */
     private Response instance(HttpCall call) {
         List<ServiceView> services = EurekaPaths.scope(call).services(discovery, EurekaPaths.application(call));
         return one(call, services.stream().flatMap(service -> ListedInstance.of(service).stream()));
+    }
+
+    private Operation anyInstanceOperation(Input[] scope) {
+        return read("Finds an instance in all applications.", "query", this::anyInstance, InstanceBody.class, scope)
+                .params(ID);
     }
 
     private Response anyInstance(HttpCall call) {

@@ -58,37 +58,12 @@ final class RegistrationRoutes {
     }
 
     void addTo(RouteGroup routes, Input[] scope) {
-        routes.speaking(EurekaDialect.REGISTRATION)
-                .post(
-                        "/apps/{app}",
-                        Operation.of(
-                                        "Registers an instance, from JSON or XML.",
-                                        counters.counting("register", this::register))
-                                .params(scope)
-                                .params(APP)
-                                .body(EurekaBodies.InstanceBody.class)
-                                .returnsNothing(204));
-        routes.put(
-                        "/apps/{app}/{id}",
-                        onInstance("Renews an instance's lease.", "heartbeat", this::renew, scope)
-                                .params(DIRTY, IGNORED_STATUS))
-                .delete("/apps/{app}/{id}", onInstance("Deregisters an instance.", "cancel", this::cancel, scope))
-                .put(
-                        "/apps/{app}/{id}/status",
-                        onInstance("Overrides an instance's status.", "status", this::putOverride, scope)
-                                .params(REQUIRED_VALUE, IGNORED_DIRTY))
-                .delete(
-                        "/apps/{app}/{id}/status",
-                        onInstance("Ends a status override.", "status", this::removeOverride, scope)
-                                .params(VALUE, IGNORED_DIRTY))
-                .put(
-                        "/apps/{app}/{id}/metadata",
-                        onInstance(
-                                        "Changes metadata until the next registration.",
-                                        "metadata",
-                                        this::putMetadata,
-                                        scope)
-                                .params(ANY_KEY));
+        routes.speaking(EurekaDialect.REGISTRATION).post("/apps/{app}", registerOperation(scope));
+        routes.put("/apps/{app}/{id}", renewOperation(scope))
+                .delete("/apps/{app}/{id}", cancelOperation(scope))
+                .put("/apps/{app}/{id}/status", putOverrideOperation(scope))
+                .delete("/apps/{app}/{id}/status", removeOverrideOperation(scope))
+                .put("/apps/{app}/{id}/metadata", putMetadataOperation(scope));
     }
 
     private Operation onInstance(String summary, String call, Handler handler, Input[] scope) {
@@ -96,6 +71,14 @@ final class RegistrationRoutes {
                 .params(scope)
                 .params(APP, ID)
                 .returnsNothing(200);
+    }
+
+    private Operation registerOperation(Input[] scope) {
+        return Operation.of("Registers an instance, from JSON or XML.", counters.counting("register", this::register))
+                .params(scope)
+                .params(APP)
+                .body(EurekaBodies.InstanceBody.class)
+                .returnsNothing(204);
     }
 
     private Response register(HttpCall call) {
@@ -133,6 +116,11 @@ final class RegistrationRoutes {
         elsewhere.forEach(each -> remove(call, each));
     }
 
+    private Operation renewOperation(Input[] scope) {
+        return onInstance("Renews an instance's lease.", "heartbeat", this::renew, scope)
+                .params(DIRTY, IGNORED_STATUS);
+    }
+
     private Response renew(HttpCall call) {
         Long dirty = call.params().get(DIRTY);
         Supplier<RegistryException> unknown = () -> {
@@ -157,6 +145,10 @@ final class RegistrationRoutes {
         return result.code() == HeartbeatResult.OK;
     }
 
+    private Operation cancelOperation(Input[] scope) {
+        return onInstance("Deregisters an instance.", "cancel", this::cancel, scope);
+    }
+
     private Response cancel(HttpCall call) {
         List<Registration> known =
                 registrations.all(EurekaPaths.scope(call), EurekaPaths.application(call), call.variable(ID));
@@ -169,6 +161,11 @@ final class RegistrationRoutes {
         return OK;
     }
 
+    private Operation putOverrideOperation(Input[] scope) {
+        return onInstance("Overrides an instance's status.", "status", this::putOverride, scope)
+                .params(REQUIRED_VALUE, IGNORED_DIRTY);
+    }
+
     private Response putOverride(HttpCall call) {
         Status value = call.params().get(REQUIRED_VALUE);
         return rewrite(
@@ -178,9 +175,19 @@ final class RegistrationRoutes {
                         : known.withStatus(known.ownStatus(), value));
     }
 
+    private Operation removeOverrideOperation(Input[] scope) {
+        return onInstance("Ends a status override.", "status", this::removeOverride, scope)
+                .params(VALUE, IGNORED_DIRTY);
+    }
+
     private Response removeOverride(HttpCall call) {
         Status value = call.params().get(VALUE);
         return rewrite(call, known -> known.withStatus(value == null ? known.ownStatus() : value, null));
+    }
+
+    private Operation putMetadataOperation(Input[] scope) {
+        return onInstance("Changes metadata until the next registration.", "metadata", this::putMetadata, scope)
+                .params(ANY_KEY);
     }
 
     private Response putMetadata(HttpCall call) {

@@ -25,21 +25,25 @@ final class AccessReportRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/access/report", Access.ADMINISTER)
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists the calls that this member would deny if logins were required.",
-                                        call -> RecordJson.success(lines()))
-                                .returns(Report.class))
-                .delete(
-                        "",
-                        Operation.of("Clears this member's access report.", call -> clear())
-                                .returns(String.class));
+                .get("", reportOperation())
+                .delete("", clearOperation());
+    }
+
+    private Operation clearOperation() {
+        return Operation.of("Clears this member's access report.", call -> clear())
+                .returns(String.class);
     }
 
     private Response clear() {
         report.clear();
         return ResultBody.OK;
+    }
+
+    private Operation reportOperation() {
+        return Operation.of(
+                        "Lists the calls that this member would deny if logins were required.",
+                        call -> RecordJson.success(lines()))
+                .returns(Report.class);
     }
 
     private Report lines() {

@@ -137,106 +137,36 @@ final class AccountRoutes {
         addRoles(routes.under("/v1/auth/roles", Access.ADMINISTER), Version.V1, "", Watch.NEVER);
         addRoles(routes.under("/v3/auth/role", Access.ADMINISTER), Version.V3, "/list", Watch.LOCAL);
         addPermissionWrites(routes.under("/v1/auth/permissions", Access.ADMINISTER), Version.V1)
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists the permissions if search is given; otherwise tells whether a role has one.",
-                                        call -> call.params().has(SEARCH)
-                                                ? RecordJson.bare(permissions(call.params()))
-                                                : isGranted(call))
-                                .params(SEARCH, OF_ROLE, RESOURCE, ACTION, PAGING, PERMISSION_SORT)
-                                .returnsBare(Page.class, PermissionRow.class)
-                                .returns(Boolean.class));
+                .get("", permissionsV1Operation());
         addPermissionWrites(routes.under("/v3/auth/permission", Access.ADMINISTER), Version.V3)
-                .get(
-                        "/list",
-                        Version.V3
-                                .read("Lists the permissions.", this::permissions, Page.class, PermissionRow.class)
-                                .params(OF_ROLE, SEARCH, PAGING, PERMISSION_SORT),
-                        Watch.LOCAL)
-                .get(
-                        "",
-                        Operation.of("Tells whether a role has a permission.", this::isGranted)
-                                .params(PERMISSION)
-                                .returns(Boolean.class));
+                .get("/list", permissionsV3Operation(), Watch.LOCAL)
+                .get("", isGrantedOperation());
         routes.under("/v3/auth/user/hash", Access.ADMINISTER.audited(Audit.ALWAYS))
-                .post(
-                        "",
-                        Version.V3
-                                .write("Creates a user from the hash of a password.", this::importUser)
-                                .params(USER, HASH, OVERWRITE))
-                .get(
-                        "/list",
-                        Version.V3
-                                .read(
-                                        "Lists the users other than the administrator, with the hashes of their passwords.",
-                                        this::hashes,
-                                        Page.class,
-                                        HashRow.class)
-                                .params(PAGING));
+                .post("", importUserOperation())
+                .get("/list", hashesOperation());
         routes.under("/v3/auth/key", Access.ADMINISTER)
-                .get(
-                        "",
-                        Operation.of("Lists the keys that sign tokens, without their secrets.", call -> keys())
-                                .returns(KeyRow[].class),
-                        Watch.LOCAL)
-                .post(
-                        "",
-                        Operation.of("Creates a key that signs new tokens, and returns its id.", this::rotate)
-                                .params(KEEP)
-                                .returns(String.class));
+                .get("", keysOperation(), Watch.LOCAL)
+                .post("", rotateOperation());
     }
 
     private void addUsers(RouteGroup group, Version version, String listPath, Watch watch) {
-        Operation administrator = Operation.of(
-                        "Answers code 409: the administrator always exists.", call -> administratorExists(version))
-                .returnsBare(V1Result.class, String.class);
-        group.with(Access.OPEN).post("/admin", administrator);
-        group.post(
-                "",
-                version.write("Creates a user.", call -> create(call, version)).params(USER, PASSWORD));
-        group.with(Access.OWN_ACCOUNT)
-                .put(
-                        "",
-                        version.write("Changes a password.", this::changePassword)
-                                .params(USER, NEW_PASSWORD));
-        group.delete("", version.write("Deletes a user.", this::delete).params(USER))
-                .get(
-                        "/search",
-                        version.read("Lists the names of users.", this::userNames, String[].class)
-                                .params(USER_PART))
-                .get(
-                        listPath,
-                        version.read("Lists the users.", this::users, Page.class, UserRow.class)
-                                .params(OF_USER, SEARCH, PAGING, USER_SORT),
-                        watch);
+        group.with(Access.OPEN).post("/admin", administratorExistsOperation(version));
+        group.post("", createUserOperation(version));
+        group.with(Access.OWN_ACCOUNT).put("", changePasswordOperation(version));
+        group.delete("", deleteUserOperation(version))
+                .get("/search", userNamesOperation(version))
+                .get(listPath, usersOperation(version), watch);
     }
 
     private void addRoles(RouteGroup group, Version version, String listPath, Watch watch) {
-        group.post("", version.write("Gives a role to a user.", this::bind).params(ROLE, USER))
-                .delete(
-                        "",
-                        version.write("Takes a role from a user.", this::unbind).params(ROLE, USER))
-                .get(
-                        "/search",
-                        version.read("Lists the names of roles.", this::roleNames, String[].class)
-                                .params(ROLE_PART))
-                .get(
-                        listPath,
-                        version.read("Lists the roles of users.", this::roles, Page.class, RoleRow.class)
-                                .params(OF_USER, OF_ROLE, SEARCH, PAGING, ROLE_SORT),
-                        watch);
+        group.post("", bindOperation(version))
+                .delete("", unbindOperation(version))
+                .get("/search", roleNamesOperation(version))
+                .get(listPath, rolesOperation(version), watch);
     }
 
     private RouteGroup addPermissionWrites(RouteGroup group, Version version) {
-        return group.post(
-                        "",
-                        version.write("Grants a permission to a role.", this::grant)
-                                .params(PERMISSION))
-                .delete(
-                        "",
-                        version.write("Revokes a permission of a role.", this::revoke)
-                                .params(PERMISSION));
+        return group.post("", grantOperation(version)).delete("", revokeOperation(version));
     }
 
     private static ParamGroup<Permission> permission(Param.Given<String> resource, Param.Given<String> action) {
@@ -245,6 +175,11 @@ final class AccountRoutes {
                 ROLE,
                 resource,
                 action);
+    }
+
+    private static Operation administratorExistsOperation(Version version) {
+        return Operation.of("Answers code 409: the administrator always exists.", call -> administratorExists(version))
+                .returnsBare(V1Result.class, String.class);
     }
 
     private static Response administratorExists(Version version) {
@@ -256,6 +191,10 @@ final class AccountRoutes {
         return RecordJson.bare(new V1Result<>(409, null, text));
     }
 
+    private Operation createUserOperation(Version version) {
+        return version.write("Creates a user.", call -> create(call, version)).params(USER, PASSWORD);
+    }
+
     private String create(HttpCall call, Version version) {
         String name = call.params().get(USER);
         if (version == Version.V1 && name.equals(Account.ADMINISTRATOR)) {
@@ -265,10 +204,20 @@ final class AccountRoutes {
         return "create user ok!";
     }
 
+    private Operation importUserOperation() {
+        return Version.V3
+                .write("Creates a user from the hash of a password.", this::importUser)
+                .params(USER, HASH, OVERWRITE);
+    }
+
     private String importUser(HttpCall call) {
         Params params = call.params();
         call.await(accounts.importUser(params.get(USER), params.get(HASH), params.get(OVERWRITE)));
         return "import user ok!";
+    }
+
+    private Operation changePasswordOperation(Version version) {
+        return version.write("Changes a password.", this::changePassword).params(USER, NEW_PASSWORD);
     }
 
     private String changePassword(HttpCall call) {
@@ -282,14 +231,26 @@ final class AccountRoutes {
         return "update user ok!";
     }
 
+    private Operation deleteUserOperation(Version version) {
+        return version.write("Deletes a user.", this::delete).params(USER);
+    }
+
     private String delete(HttpCall call) {
         call.await(accounts.delete(call.params().get(USER)));
         return "delete user ok!";
     }
 
+    private Operation bindOperation(Version version) {
+        return version.write("Gives a role to a user.", this::bind).params(ROLE, USER);
+    }
+
     private String bind(HttpCall call) {
         call.await(accounts.bind(call.params().get(ROLE), call.params().get(USER)));
         return "add role ok!";
+    }
+
+    private Operation unbindOperation(Version version) {
+        return version.write("Takes a role from a user.", this::unbind).params(ROLE, USER);
     }
 
     private String unbind(HttpCall call) {
@@ -298,9 +259,17 @@ final class AccountRoutes {
         return "delete role of user " + name + " ok!";
     }
 
+    private Operation grantOperation(Version version) {
+        return version.write("Grants a permission to a role.", this::grant).params(PERMISSION);
+    }
+
     private String grant(HttpCall call) {
         call.await(accounts.grant(call.params().get(PERMISSION)));
         return "add permission ok!";
+    }
+
+    private Operation revokeOperation(Version version) {
+        return version.write("Revokes a permission of a role.", this::revoke).params(PERMISSION);
     }
 
     private String revoke(HttpCall call) {
@@ -308,8 +277,20 @@ final class AccountRoutes {
         return "delete permission ok!";
     }
 
+    private Operation isGrantedOperation() {
+        return Operation.of("Tells whether a role has a permission.", this::isGranted)
+                .params(PERMISSION)
+                .returns(Boolean.class);
+    }
+
     private Response isGranted(HttpCall call) {
         return RecordJson.success(accounts.isGranted(call.params().get(PERMISSION)));
+    }
+
+    private Operation rotateOperation() {
+        return Operation.of("Creates a key that signs new tokens, and returns its id.", this::rotate)
+                .params(KEEP)
+                .returns(String.class);
     }
 
     private Response rotate(HttpCall call) {
@@ -326,10 +307,20 @@ final class AccountRoutes {
         return RecordJson.success(key.id());
     }
 
+    private Operation keysOperation() {
+        return Operation.of("Lists the keys that sign tokens, without their secrets.", call -> keys())
+                .returns(KeyRow[].class);
+    }
+
     private Response keys() {
         return RecordJson.success(accounts.accounts().keys().values().stream()
                 .map(key -> new KeyRow(key.id(), key.createdAtMillis(), key.validUntilMillis()))
                 .toList());
+    }
+
+    private Operation usersOperation(Version version) {
+        return version.read("Lists the users.", this::users, Page.class, UserRow.class)
+                .params(OF_USER, SEARCH, PAGING, USER_SORT);
     }
 
     /** The administrator comes first, as the oldest account. */
@@ -343,11 +334,26 @@ final class AccountRoutes {
                 params.get(PAGING).of(SortOrder.apply(params.get(USER_SORT), rows, USER_COLUMNS)), row -> row);
     }
 
+    private Operation hashesOperation() {
+        return Version.V3
+                .read(
+                        "Lists the users other than the administrator, with the hashes of their passwords.",
+                        this::hashes,
+                        Page.class,
+                        HashRow.class)
+                .params(PAGING);
+    }
+
     private Page<HashRow> hashes(Params params) {
         List<Account> users = accounts.accounts().users().values().stream()
                 .filter(user -> !user.isAdministrator())
                 .toList();
         return PageBody.rows(params.get(PAGING).of(users), user -> new HashRow(user.name(), user.passwordHash()));
+    }
+
+    private Operation rolesOperation(Version version) {
+        return version.read("Lists the roles of users.", this::roles, Page.class, RoleRow.class)
+                .params(OF_USER, OF_ROLE, SEARCH, PAGING, ROLE_SORT);
     }
 
     private Page<RoleRow> roles(Params params) {
@@ -360,6 +366,23 @@ final class AccountRoutes {
                 params.get(PAGING).of(SortOrder.apply(params.get(ROLE_SORT), rows, ROLE_COLUMNS)), row -> row);
     }
 
+    private Operation permissionsV1Operation() {
+        return Operation.of(
+                        "Lists the permissions if search is given; otherwise tells whether a role has one.",
+                        call -> call.params().has(SEARCH)
+                                ? RecordJson.bare(permissions(call.params()))
+                                : isGranted(call))
+                .params(SEARCH, OF_ROLE, RESOURCE, ACTION, PAGING, PERMISSION_SORT)
+                .returnsBare(Page.class, PermissionRow.class)
+                .returns(Boolean.class);
+    }
+
+    private Operation permissionsV3Operation() {
+        return Version.V3
+                .read("Lists the permissions.", this::permissions, Page.class, PermissionRow.class)
+                .params(OF_ROLE, SEARCH, PAGING, PERMISSION_SORT);
+    }
+
     private Page<PermissionRow> permissions(Params params) {
         List<PermissionRow> rows = accounts.accounts().permissions().stream()
                 .filter(matching(params, OF_ROLE, Permission::role))
@@ -370,11 +393,21 @@ final class AccountRoutes {
                 row -> row);
     }
 
+    private Operation userNamesOperation(Version version) {
+        return version.read("Lists the names of users.", this::userNames, String[].class)
+                .params(USER_PART);
+    }
+
     private List<String> userNames(Params params) {
         String part = params.get(USER_PART);
         return accounts.accounts().users().keySet().stream()
                 .filter(name -> name.contains(part))
                 .toList();
+    }
+
+    private Operation roleNamesOperation(Version version) {
+        return version.read("Lists the names of roles.", this::roleNames, String[].class)
+                .params(ROLE_PART);
     }
 
     private List<String> roleNames(Params params) {

@@ -71,13 +71,14 @@ final class AuditRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/core/ops/flight", Access.ADMINISTER)
-                .get(
-                        "",
-                        Operation.of("Searches this member's audit log, newest entries first.", this::search)
-                                .params(NAMESPACE, ServiceNames.GROUP, ServiceNames.NAME, IP, PORT, USER)
-                                .params(AuditParams.KIND, AuditParams.FROM, AuditParams.TO, BEFORE, LIMIT)
-                                .returns(Entries.class));
+        routes.under("/v3/admin/core/ops/flight", Access.ADMINISTER).get("", searchOperation());
+    }
+
+    private Operation searchOperation() {
+        return Operation.of("Searches this member's audit log, newest entries first.", this::search)
+                .params(NAMESPACE, ServiceNames.GROUP, ServiceNames.NAME, IP, PORT, USER)
+                .params(AuditParams.KIND, AuditParams.FROM, AuditParams.TO, BEFORE, LIMIT)
+                .returns(Entries.class);
     }
 
     private Response search(HttpCall call) {

@@ -123,28 +123,24 @@ final class BackupRoutes {
 
     void addTo(Routes routes) {
         RouteGroup group = routes.under("/v3/admin/core/ops", Access.ADMINISTER);
-        group.with(Access.ADMINISTER.audited(Audit.ALWAYS))
-                .get(
-                        "/backup",
-                        Operation.stream("Downloads a backup of all persistent state.", this::export)
-                                .params(ALLOW_STALE)
-                                .returnsFile(FILE_TYPE));
-        group.post(
-                        "/restore",
-                        Operation.stream(
-                                        "Restores a backup into an empty registry.",
-                                        (request, response) -> exclusively(() -> upload(request)))
-                                .upload(FILE_TYPE)
-                                .returns(Summary.class))
-                .get(
-                        "/restore",
-                        Operation.of("Returns the progress of a restore, in changes.", call -> progress())
-                                .returns(Progress.class));
+        group.with(Access.ADMINISTER.audited(Audit.ALWAYS)).get("/backup", exportOperation());
+        group.post("/restore", restoreOperation()).get("/restore", progressOperation());
+    }
+
+    private Operation exportOperation() {
+        return Operation.stream("Downloads a backup of all persistent state.", this::export)
+                .params(ALLOW_STALE)
+                .returnsFile(FILE_TYPE);
     }
 
     private @Nullable Response export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         boolean allowStale = Params.parse(request.getQueryString(), new byte[0]).get(ALLOW_STALE);
         return exclusively(() -> download(allowStale ? store.state() : currentState(), response));
+    }
+
+    private Operation progressOperation() {
+        return Operation.of("Returns the progress of a restore, in changes.", call -> progress())
+                .returns(Progress.class);
     }
 
     private Response progress() {
@@ -204,6 +200,14 @@ final class BackupRoutes {
         BackupFile.write(origin, state, stateBytes, new DeadlineStream(response.getOutputStream(), deadline()));
         LOG.info("backup sent: services={}", state.services().size());
         return null;
+    }
+
+    private Operation restoreOperation() {
+        return Operation.stream(
+                        "Restores a backup into an empty registry.",
+                        (request, response) -> exclusively(() -> upload(request)))
+                .upload(FILE_TYPE)
+                .returns(Summary.class);
     }
 
     private @Nullable Response upload(HttpServletRequest request) throws IOException {

@@ -85,44 +85,28 @@ final class ClientRoutes {
             Class<S[]> services,
             Class<P[]> publishers) {
         routes.under(base, Access.inspect(Subject.ALL))
-                .get(
-                        "/list",
-                        Operation.of("Lists the ids of the clients.", routes.limited(call -> ids()))
-                                .returns(String[].class))
-                .get(
-                        "",
-                        Operation.of("Describes a client.", routes.limited(call -> detail(call, format)))
-                                .params(CLIENT)
-                                .returns(client))
-                .get(
-                        "/publish/list",
-                        Operation.of(
-                                        "Lists the instances of a client.",
-                                        routes.limited(call -> published(call, format)))
-                                .params(CLIENT)
-                                .returns(services))
-                .get(
-                        "/subscribe/list",
-                        Operation.of(
-                                        "Lists the subscriptions of a client.",
-                                        routes.limited(call -> subscribed(call, format)))
-                                .params(CLIENT, AGGREGATION)
-                                .returns(services))
+                .get("/list", idsOperation(routes))
+                .get("", detailOperation(routes, format, client))
+                .get("/publish/list", publishedOperation(routes, format, services))
+                .get("/subscribe/list", subscribedOperation(routes, format, services))
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/service/publisher/list",
-                        Operation.of("Lists a service's publishers.", call -> publishers(call, format))
-                                .params(ServiceNames.SERVICE_ARGUMENT, EPHEMERAL, ADDRESS)
-                                .returns(publishers))
-                .get(
-                        "/service/subscriber/list",
-                        Operation.of("Lists a service's subscribers.", routes.limited(this::subscribersOf))
-                                .params(ServiceNames.SERVICE_ARGUMENT, AGGREGATION, ADDRESS)
-                                .returns(Subscriber[].class));
+                .get("/service/publisher/list", publishersOperation(format, publishers))
+                .get("/service/subscriber/list", subscribersOperation(routes));
+    }
+
+    private Operation idsOperation(Routes routes) {
+        return Operation.of("Lists the ids of the clients.", routes.limited(call -> ids()))
+                .returns(String[].class);
     }
 
     private Response ids() {
         return ResultBody.success(PageBody.list(new Utf8Json(1024), clients.ids(), OF_A_SERVICE));
+    }
+
+    private <C> Operation detailOperation(Routes routes, ClientFormat<C, ?, ?> format, Class<C> client) {
+        return Operation.of("Describes a client.", routes.limited(call -> detail(call, format)))
+                .params(CLIENT)
+                .returns(client);
     }
 
     private Response detail(HttpCall call, ClientFormat<?, ?, ?> format) {
@@ -132,12 +116,24 @@ final class ClientRoutes {
                 format.client(client, connection == null ? time.now() : connection.connectedMillis()));
     }
 
+    private <S> Operation publishedOperation(Routes routes, ClientFormat<?, S, ?> format, Class<S[]> services) {
+        return Operation.of("Lists the instances of a client.", routes.limited(call -> published(call, format)))
+                .params(CLIENT)
+                .returns(services);
+    }
+
     private Response published(HttpCall call, ClientFormat<?, ?, ?> format) {
         Utf8Json body = new Utf8Json(1024).beginArray();
         for (ClientCatalog.Published published : clients.publishedBy(found(call).id())) {
             append(body, format.published(published.service(), published.instance()), OF_A_SERVICE);
         }
         return ResultBody.success(body.endArray());
+    }
+
+    private <S> Operation subscribedOperation(Routes routes, ClientFormat<?, S, ?> format, Class<S[]> services) {
+        return Operation.of("Lists the subscriptions of a client.", routes.limited(call -> subscribed(call, format)))
+                .params(CLIENT, AGGREGATION)
+                .returns(services);
     }
 
     /** A client that this node does not know may be connected to another member. */
@@ -159,6 +155,12 @@ final class ClientRoutes {
         return ResultBody.success(body.endArray(), unreachable);
     }
 
+    private <P> Operation publishersOperation(ClientFormat<?, ?, P> format, Class<P[]> publishers) {
+        return Operation.of("Lists a service's publishers.", call -> publishers(call, format))
+                .params(ServiceNames.SERVICE_ARGUMENT, EPHEMERAL, ADDRESS)
+                .returns(publishers);
+    }
+
     private Response publishers(HttpCall call, ClientFormat<?, ?, ?> format) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE_ARGUMENT);
         boolean ephemeral = call.params().get(EPHEMERAL);
@@ -171,6 +173,12 @@ final class ClientRoutes {
             }
         }
         return ResultBody.success(body.endArray());
+    }
+
+    private Operation subscribersOperation(Routes routes) {
+        return Operation.of("Lists a service's subscribers.", routes.limited(this::subscribersOf))
+                .params(ServiceNames.SERVICE_ARGUMENT, AGGREGATION, ADDRESS)
+                .returns(Subscriber[].class);
     }
 
     private Response subscribersOf(HttpCall call) {

@@ -32,6 +32,7 @@ final class DistroRoutes {
     private static final Param<String> IP =
             Param.text("ip", "The instance's address. Without both ip and port, this member is named.");
     private static final Param<String> PORT = Param.text("port", "The instance's port.");
+    private static final String RESPONSIBLE = "Names the member that is responsible for an instance with heartbeats.";
 
     record Status(
             String node,
@@ -102,30 +103,17 @@ final class DistroRoutes {
     void addTo(Routes routes) {
         Access access = Access.inspect(Subject.ALL);
         routes.under("/v3/admin/core/cluster/distro", access)
-                .get(
-                        "",
-                        Operation.of("Reports how this member replicates ephemeral instances.", this::status)
-                                .returns(Status.class))
+                .get("", statusOperation())
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/service",
-                        Operation.of("Returns a digest of a service's ephemeral instances.", this::service)
-                                .params(ServiceNames.SERVICE_ARGUMENT, COMPARE)
-                                .returns(Digest.class));
+                .get("/service", serviceOperation());
 
-        String summary = "Names the member that is responsible for an instance with heartbeats.";
-        routes.under("/v3/admin/ns/client", access)
-                .get(
-                        "/distro",
-                        Operation.of(summary, call -> RecordJson.success(responsible(call)))
-                                .params(IP, PORT)
-                                .returns(Responsible.class));
-        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access)
-                .get(
-                        "/distro/client",
-                        Operation.of(summary, call -> RecordJson.bare(responsible(call)))
-                                .params(IP, PORT)
-                                .returnsBare(Responsible.class));
+        routes.under("/v3/admin/ns/client", access).get("/distro", responsibleV3Operation());
+        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access).get("/distro/client", responsibleV1Operation());
+    }
+
+    private Operation statusOperation() {
+        return Operation.of("Reports how this member replicates ephemeral instances.", this::status)
+                .returns(Status.class);
     }
 
     private Response status(HttpCall call) {
@@ -160,6 +148,12 @@ final class DistroRoutes {
                 peer.loading());
     }
 
+    private Operation serviceOperation() {
+        return Operation.of("Returns a digest of a service's ephemeral instances.", this::service)
+                .params(ServiceNames.SERVICE_ARGUMENT, COMPARE)
+                .returns(Digest.class);
+    }
+
     private Response service(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE_ARGUMENT);
         if (!call.params().get(COMPARE)) {
@@ -190,6 +184,18 @@ final class DistroRoutes {
         }
         String result = digest.equals(here) ? "equal" : "different";
         return new OtherDigest(id, address, result, null, digest.hex(), digest.instances(), digest.publishers());
+    }
+
+    private Operation responsibleV3Operation() {
+        return Operation.of(RESPONSIBLE, call -> RecordJson.success(responsible(call)))
+                .params(IP, PORT)
+                .returns(Responsible.class);
+    }
+
+    private Operation responsibleV1Operation() {
+        return Operation.of(RESPONSIBLE, call -> RecordJson.bare(responsible(call)))
+                .params(IP, PORT)
+                .returnsBare(Responsible.class);
     }
 
     private Responsible responsible(HttpCall call) {

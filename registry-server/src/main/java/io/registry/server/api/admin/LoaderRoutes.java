@@ -94,60 +94,33 @@ final class LoaderRoutes {
 
     void addTo(Routes routes) {
         routes.under(V3, Access.inspect(Subject.ALL))
-                .get(
-                        "/current",
-                        Operation.of(CURRENT, routes.limited(call -> ResultBody.success(current())))
-                                .returns(Map.class, String.class, Connection.class))
-                .get(
-                        "/cluster",
-                        Operation.of(CLUSTER, call -> RecordJson.success(cluster(call)))
-                                .returns(ClusterLoad.class))
+                .get("/current", currentV3Operation(routes))
+                .get("/cluster", clusterV3Operation())
                 .with(Access.ADMINISTER)
-                .post(
-                        "/reloadCurrent",
-                        Operation.of(DRAIN, call -> drain(call, ResultBody.OK))
-                                .params(COUNT, REDIRECT)
-                                .returns(String.class))
-                .post(
-                        "/reloadClient",
-                        Operation.of(MOVE, call -> move(call, ResultBody.OK))
-                                .params(CONNECTION, REDIRECT)
-                                .returns(String.class))
-                .post(
-                        "/smartReloadCluster",
-                        Operation.of(REBALANCE, call -> RecordJson.success(rebalance(call)))
-                                .params(FACTOR)
-                                .returns(String.class));
+                .post("/reloadCurrent", drainV3Operation())
+                .post("/reloadClient", moveV3Operation())
+                .post("/smartReloadCluster", rebalanceV3Operation());
         routes.under(V2, Access.inspect(Subject.ALL))
-                .get(
-                        "/current",
-                        Operation.of(
-                                        CURRENT,
-                                        routes.limited(
-                                                call -> Response.json(current().toBytes())))
-                                .returnsBare(Map.class, String.class, Connection.class))
-                .get(
-                        "/cluster",
-                        Operation.of(CLUSTER, call -> RecordJson.bare(cluster(call)))
-                                .returnsBare(ClusterLoad.class));
+                .get("/current", currentV2Operation(routes))
+                .get("/cluster", clusterV2Operation());
         // v2 uses GET for these changes and answers in plain text.
         routes.under(V2, Access.ADMINISTER.audited(Audit.ALWAYS))
                 .speaking(NacosDialect.V1)
-                .get(
-                        "/reloadCurrent",
-                        Operation.of(DRAIN, call -> drain(call, SUCCESS))
-                                .params(COUNT, REDIRECT)
-                                .returnsText())
-                .get(
-                        "/reloadClient",
-                        Operation.of(MOVE, call -> move(call, SUCCESS))
-                                .params(CONNECTION, REDIRECT)
-                                .returnsText())
-                .get(
-                        "/smartReloadCluster",
-                        Operation.of(REBALANCE, call -> Response.text(200, rebalance(call)))
-                                .params(FACTOR)
-                                .returnsText());
+                .get("/reloadCurrent", drainV2Operation())
+                .get("/reloadClient", moveV2Operation())
+                .get("/smartReloadCluster", rebalanceV2Operation());
+    }
+
+    private Operation drainV3Operation() {
+        return Operation.of(DRAIN, call -> drain(call, ResultBody.OK))
+                .params(COUNT, REDIRECT)
+                .returns(String.class);
+    }
+
+    private Operation drainV2Operation() {
+        return Operation.of(DRAIN, call -> drain(call, SUCCESS))
+                .params(COUNT, REDIRECT)
+                .returnsText();
     }
 
     private Response drain(HttpCall call, Response done) {
@@ -159,6 +132,18 @@ final class LoaderRoutes {
         return done;
     }
 
+    private Operation moveV3Operation() {
+        return Operation.of(MOVE, call -> move(call, ResultBody.OK))
+                .params(CONNECTION, REDIRECT)
+                .returns(String.class);
+    }
+
+    private Operation moveV2Operation() {
+        return Operation.of(MOVE, call -> move(call, SUCCESS))
+                .params(CONNECTION, REDIRECT)
+                .returnsText();
+    }
+
     private Response move(HttpCall call, Response done) {
         String connection = call.params().get(CONNECTION);
         if (!call.await(rebalancer.move(new ClientId(connection), call.params().get(REDIRECT)))) {
@@ -167,6 +152,18 @@ final class LoaderRoutes {
                     "connectionId: " + connection + " (expected: of a client that is connected to this node)");
         }
         return done;
+    }
+
+    private Operation rebalanceV3Operation() {
+        return Operation.of(REBALANCE, call -> RecordJson.success(rebalance(call)))
+                .params(FACTOR)
+                .returns(String.class);
+    }
+
+    private Operation rebalanceV2Operation() {
+        return Operation.of(REBALANCE, call -> Response.text(200, rebalance(call)))
+                .params(FACTOR)
+                .returnsText();
     }
 
     private String rebalance(HttpCall call) {
@@ -191,6 +188,17 @@ final class LoaderRoutes {
         return parsed;
     }
 
+    private Operation currentV3Operation(Routes routes) {
+        return Operation.of(CURRENT, routes.limited(call -> ResultBody.success(current())))
+                .returns(Map.class, String.class, Connection.class);
+    }
+
+    private Operation currentV2Operation(Routes routes) {
+        return Operation.of(
+                        CURRENT, routes.limited(call -> Response.json(current().toBytes())))
+                .returnsBare(Map.class, String.class, Connection.class);
+    }
+
     private Utf8Json current() {
         Utf8Json body = new Utf8Json(1024).beginObject();
         clients.connections().forEach((client, details) -> {
@@ -208,6 +216,14 @@ final class LoaderRoutes {
             body.name(client.value()).rawValue(RecordJson.bytes(new Connection(info)));
         });
         return body.endObject();
+    }
+
+    private Operation clusterV3Operation() {
+        return Operation.of(CLUSTER, call -> RecordJson.success(cluster(call))).returns(ClusterLoad.class);
+    }
+
+    private Operation clusterV2Operation() {
+        return Operation.of(CLUSTER, call -> RecordJson.bare(cluster(call))).returnsBare(ClusterLoad.class);
     }
 
     private ClusterLoad cluster(HttpCall call) {

@@ -40,11 +40,13 @@ final class LoginRoutes {
     void addTo(Routes routes) {
         routes.under(PATHS, Access.OPEN.audited(Audit.LOGIN))
                 .speaking(NacosDialect.V1)
-                .post(
-                        "",
-                        Operation.of("Exchanges a name and password for a token.", this::login)
-                                .params(USER, PASSWORD)
-                                .returnsBare(Login.class));
+                .post("", loginOperation());
+    }
+
+    private Operation loginOperation() {
+        return Operation.of("Exchanges a name and password for a token.", this::login)
+                .params(USER, PASSWORD)
+                .returnsBare(Login.class);
     }
 
     private Response login(HttpCall call) {

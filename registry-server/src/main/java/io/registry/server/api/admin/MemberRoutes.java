@@ -69,40 +69,26 @@ final class MemberRoutes {
     void addTo(Routes routes) {
         Access access = Access.inspect(Subject.ALL);
         routes.under("/v1/core/cluster", access)
-                .get(
-                        "/nodes",
-                        Operation.of(LIST, call -> V1Result.success(list(call)))
-                                .params(FILTER)
-                                .returnsBare(V1Result.class, NacosMember[].class))
-                .get(
-                        "/self",
-                        Operation.of(SELF, call -> V1Result.success(self()))
-                                .returnsBare(V1Result.class, NacosMember.class))
-                .get(
-                        "/simple/nodes",
-                        Operation.of("Lists the addresses of the members.", this::addresses)
-                                .returnsBare(V1Result.class, String[].class))
-                .get(
-                        "/health",
-                        Operation.of(HEALTH, call -> V1Result.success("UP")).returnsBare(V1Result.class, String.class));
+                .get("/nodes", listV1Operation())
+                .get("/self", selfV1Operation())
+                .get("/simple/nodes", addressesOperation())
+                .get("/health", healthV1Operation());
 
-        Operation list = Operation.of(LIST, call -> RecordJson.success(list(call)))
-                .params(FILTER)
-                .returns(NacosMember[].class);
+        Operation list = listOperation();
         routes.under(List.of("/v2/core/cluster/node", "/v3/admin/core/cluster/node"), access)
-                .get(
-                        "/self",
-                        Operation.of(SELF, call -> RecordJson.success(self())).returns(NacosMember.class))
+                .get("/self", selfOperation())
                 .get("/list", list);
-        routes.under("/v2/core/cluster/node", access)
-                .get(
-                        "/self/health",
-                        Operation.of(HEALTH, call -> RecordJson.success("UP")).returns(String.class));
+        routes.under("/v2/core/cluster/node", access).get("/self/health", healthOperation());
         routes.under("/v3/console/core/cluster", access).get("/nodes", list);
-        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access)
-                .get(
-                        "/servers",
-                        Operation.of(LIST, this::servers).params(HEALTHY).returnsBare(Servers.class));
+        routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), access).get("/servers", serversOperation());
+    }
+
+    private static Operation healthV1Operation() {
+        return Operation.of(HEALTH, call -> V1Result.success("UP")).returnsBare(V1Result.class, String.class);
+    }
+
+    private static Operation healthOperation() {
+        return Operation.of(HEALTH, call -> RecordJson.success("UP")).returns(String.class);
     }
 
     private static Predicate<NacosMember> filter(Params params) {
@@ -112,13 +98,34 @@ final class MemberRoutes {
                 member.address().startsWith(prefix) && (state == null || state.equalsIgnoreCase(member.state()));
     }
 
+    private Operation listV1Operation() {
+        return Operation.of(LIST, call -> V1Result.success(list(call)))
+                .params(FILTER)
+                .returnsBare(V1Result.class, NacosMember[].class);
+    }
+
+    private Operation listOperation() {
+        return Operation.of(LIST, call -> RecordJson.success(list(call)))
+                .params(FILTER)
+                .returns(NacosMember[].class);
+    }
+
     private List<NacosMember> list(HttpCall call) {
         Predicate<NacosMember> wanted = call.params().get(FILTER);
         return all(call).stream().filter(wanted).toList();
     }
 
+    private Operation addressesOperation() {
+        return Operation.of("Lists the addresses of the members.", this::addresses)
+                .returnsBare(V1Result.class, String[].class);
+    }
+
     private Response addresses(HttpCall call) {
         return V1Result.success(all(call).stream().map(NacosMember::address).toList());
+    }
+
+    private Operation serversOperation() {
+        return Operation.of(LIST, this::servers).params(HEALTHY).returnsBare(Servers.class);
     }
 
     private Response servers(HttpCall call) {
@@ -141,6 +148,14 @@ final class MemberRoutes {
         return members.stream()
                 .map(member -> describe(member, member.id().equals(membership.self()) || up.contains(member.id())))
                 .toList();
+    }
+
+    private Operation selfV1Operation() {
+        return Operation.of(SELF, call -> V1Result.success(self())).returnsBare(V1Result.class, NacosMember.class);
+    }
+
+    private Operation selfOperation() {
+        return Operation.of(SELF, call -> RecordJson.success(self())).returns(NacosMember.class);
     }
 
     /** Returns this node, with its advertised address if it is in a cluster. */

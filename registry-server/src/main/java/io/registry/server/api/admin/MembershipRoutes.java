@@ -33,21 +33,16 @@ final class MembershipRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/cluster/member", Access.inspect(Subject.ALL))
-                .get(
-                        "",
-                        Operation.of("Lists the members.", call -> RecordJson.success(members()))
-                                .returns(Row[].class))
+                .get("", membersOperation())
                 .with(Access.ADMINISTER)
-                .post(
-                        "",
-                        Operation.of("Adds a node that waits to join.", Conflicts.as409(this::add))
-                                .params(REQUIRED_ADDRESS)
-                                .returns(String.class))
-                .delete(
-                        "",
-                        Operation.of("Removes a member, running or not.", Conflicts.as409(this::remove))
-                                .params(ID, ADDRESS)
-                                .returns(String.class));
+                .post("", addOperation())
+                .delete("", removeOperation());
+    }
+
+    private Operation addOperation() {
+        return Operation.of("Adds a node that waits to join.", Conflicts.as409(this::add))
+                .params(REQUIRED_ADDRESS)
+                .returns(String.class);
     }
 
     private Response add(HttpCall call) {
@@ -55,10 +50,21 @@ final class MembershipRoutes {
         return ResultBody.OK;
     }
 
+    private Operation removeOperation() {
+        return Operation.of("Removes a member, running or not.", Conflicts.as409(this::remove))
+                .params(ID, ADDRESS)
+                .returns(String.class);
+    }
+
     private Response remove(HttpCall call) {
         String id = call.params().get(ID);
         changes.remove(id == null ? call.params().get(REQUIRED_ADDRESS) : id);
         return ResultBody.OK;
+    }
+
+    private Operation membersOperation() {
+        return Operation.of("Lists the members.", call -> RecordJson.success(members()))
+                .returns(Row[].class);
     }
 
     private List<Row> members() {

@@ -84,31 +84,26 @@ final class MetricsRoutes {
     void addTo(Routes routes) {
         Access probe = Access.inspect(Subject.ALL).openWhere(MetricsRoutes::statusOnly);
         routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), probe)
-                .get(
-                        "/metrics",
-                        metrics(routes, Api.V1, RecordJson::bare)
-                                .returnsBare(NodeStatus.class)
-                                .returnsBare(Metrics.class))
+                .get("/metrics", bareMetricsOperation(routes))
                 .with(Access.inspect(Subject.ALL))
-                .get(
-                        "/push/state",
-                        Operation.of("Reports the number and duration of this member's pushes.", call -> pushState())
-                                .returnsBare(PushState.class));
-        routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), probe)
-                .get(
-                        "/metrics",
-                        metrics(routes, Api.V2, RecordJson::success)
-                                .returns(NodeStatus.class)
-                                .returns(Metrics.class));
-        routes.under("/v3/admin/ns/ops", probe)
-                .get(
-                        "/metrics",
-                        metrics(routes, Api.V3, RecordJson::success)
-                                .returns(NodeStatus.class)
-                                .returns(Metrics.class));
+                .get("/push/state", pushStateOperation());
+        routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), probe).get("/metrics", metricsOperation(routes, Api.V2));
+        routes.under("/v3/admin/ns/ops", probe).get("/metrics", metricsOperation(routes, Api.V3));
     }
 
     /** A status probe bypasses the concurrency limit. */
+    private Operation bareMetricsOperation(Routes routes) {
+        return metrics(routes, Api.V1, RecordJson::bare)
+                .returnsBare(NodeStatus.class)
+                .returnsBare(Metrics.class);
+    }
+
+    private Operation metricsOperation(Routes routes, Api api) {
+        return metrics(routes, api, RecordJson::success)
+                .returns(NodeStatus.class)
+                .returns(Metrics.class);
+    }
+
     private Operation metrics(Routes routes, Api api, Function<Object, Response> respond) {
         Handler counting = routes.limited(call -> respond.apply(count(api)));
         Handler handler =
@@ -155,6 +150,11 @@ final class MetricsRoutes {
 
     private static double finite(double value) {
         return Double.isFinite(value) ? value : 0;
+    }
+
+    private Operation pushStateOperation() {
+        return Operation.of("Reports the number and duration of this member's pushes.", call -> pushState())
+                .returnsBare(PushState.class);
     }
 
     private Response pushState() {

@@ -77,74 +77,25 @@ public final class NamespaceRoutes {
 
     public void addTo(Routes routes) {
         routes.under("/v1/console/namespaces", Access.ANY_USER)
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists the namespaces, returns one, or checks an id.",
-                                        routes.limited(this::readV1))
-                                .params(V1_SHOW, ID, V1_CHECK, CHECKED_ID)
-                                .returnsBare(V1Result.class, Row[].class)
-                                .returnsBare(Row.class)
-                                .returnsBare(Boolean.class))
+                .get("", readV1Operation(routes))
                 .with(Access.MANAGE_NAMESPACES)
-                .post(
-                        "",
-                        Operation.of("Creates a namespace; a blank id means a random one.", this::createV1)
-                                .params(V1_NAMESPACE)
-                                .returnsBare(Boolean.class))
-                .put(
-                        "",
-                        Operation.of("Sets the name and description of a namespace.", this::updateV1)
-                                .params(V1_UPDATED_ID, V1_UPDATED_NAME, DESCRIPTION)
-                                .returnsBare(Boolean.class))
-                .delete(
-                        "",
-                        Operation.of("Deletes a namespace that has no instances and no entries.", this::deleteV1)
-                                .params(V1_ID)
-                                .returnsBare(Boolean.class));
+                .post("", createV1Operation())
+                .put("", updateV1Operation())
+                .delete("", deleteV1Operation());
         addVersion(routes, List.of("/v2/console/namespace"), OLD, this::createV2);
         addVersion(routes, List.of(ADMIN, CONSOLE), NEW, this::createV3);
-        routes.under(ADMIN, Access.ANY_USER)
-                .get(
-                        "/check",
-                        Operation.of("Returns 1 if a namespace was created, otherwise 0.", this::count)
-                                .params(ID_ARGUMENT)
-                                .returns(Integer.class));
-        routes.under(CONSOLE, Access.ANY_USER)
-                .get(
-                        "/exist",
-                        Operation.of("Tells whether a namespace exists.", this::exists)
-                                .params(CHECKED_ID_ARGUMENT)
-                                .returns(Boolean.class));
+        routes.under(ADMIN, Access.ANY_USER).get("/check", countOperation());
+        routes.under(CONSOLE, Access.ANY_USER).get("/exist", existsOperation());
     }
 
     private void addVersion(Routes routes, List<String> bases, Format format, Handler create) {
         routes.under(bases, Access.ANY_USER)
-                .get(
-                        "/list",
-                        Operation.of("Lists the namespaces.", routes.limited(call -> RecordJson.success(list(format))))
-                                .returns(Row[].class))
-                .get(
-                        "",
-                        Operation.of("Returns a namespace.", call -> detail(call, format))
-                                .params(ID_ARGUMENT)
-                                .returns(Row.class))
+                .get("/list", listOperation(routes, format))
+                .get("", detailOperation(format))
                 .with(Access.MANAGE_NAMESPACES)
-                .post(
-                        "",
-                        Operation.of("Creates a namespace; without an id it gets a random one.", create)
-                                .params(NAMESPACE)
-                                .returns(Boolean.class))
-                .put(
-                        "",
-                        Operation.of("Sets the name and description of a namespace.", this::update)
-                                .params(ID_REQUIRED, NAMESPACE)
-                                .returns(Boolean.class))
-                .delete(
-                        "",
-                        Operation.of("Deletes a namespace that has no instances and no entries.", this::delete)
-                                .params(ID_ARGUMENT)
-                                .returns(Boolean.class));
+                .post("", createOperation(create))
+                .put("", updateOperation())
+                .delete("", deleteOperation());
     }
 
     private static ParamGroup<Namespace> namespace(Param.Given<String> name) {
@@ -163,6 +114,14 @@ public final class NamespaceRoutes {
         return other == null ? UUID.randomUUID().toString() : other;
     }
 
+    private Operation readV1Operation(Routes routes) {
+        return Operation.of("Lists the namespaces, returns one, or checks an id.", routes.limited(this::readV1))
+                .params(V1_SHOW, ID, V1_CHECK, CHECKED_ID)
+                .returnsBare(V1Result.class, Row[].class)
+                .returnsBare(Row.class)
+                .returnsBare(Boolean.class);
+    }
+
     private Response readV1(HttpCall call) {
         Params params = call.params();
         if (params.get(V1_CHECK)) {
@@ -173,12 +132,24 @@ public final class NamespaceRoutes {
                 : V1Result.success(list(OLD));
     }
 
+    private Operation createV1Operation() {
+        return Operation.of("Creates a namespace; a blank id means a random one.", this::createV1)
+                .params(V1_NAMESPACE)
+                .returnsBare(Boolean.class);
+    }
+
     private Response createV1(HttpCall call) {
         Params params = call.params();
         if (!params.has(CUSTOM_ID) && !params.has(ID)) {
             throw RequiredParams.missing(CUSTOM_ID);
         }
         return RecordJson.bare(call.await(namespaces.create(params.get(V1_NAMESPACE))));
+    }
+
+    private Operation updateV1Operation() {
+        return Operation.of("Sets the name and description of a namespace.", this::updateV1)
+                .params(V1_UPDATED_ID, V1_UPDATED_NAME, DESCRIPTION)
+                .returnsBare(Boolean.class);
     }
 
     private Response updateV1(HttpCall call) {
@@ -188,9 +159,21 @@ public final class NamespaceRoutes {
         return RecordJson.bare(true);
     }
 
+    private Operation deleteV1Operation() {
+        return Operation.of("Deletes a namespace that has no instances and no entries.", this::deleteV1)
+                .params(V1_ID)
+                .returnsBare(Boolean.class);
+    }
+
     private Response deleteV1(HttpCall call) {
         call.await(namespaces.delete(call.params().get(V1_ID)));
         return RecordJson.bare(true);
+    }
+
+    private static Operation createOperation(Handler create) {
+        return Operation.of("Creates a namespace; without an id it gets a random one.", create)
+                .params(NAMESPACE)
+                .returns(Boolean.class);
     }
 
     private Response createV2(HttpCall call) {
@@ -212,6 +195,12 @@ public final class NamespaceRoutes {
         return RecordJson.success(true);
     }
 
+    private Operation updateOperation() {
+        return Operation.of("Sets the name and description of a namespace.", this::update)
+                .params(ID_REQUIRED, NAMESPACE)
+                .returns(Boolean.class);
+    }
+
     private Response update(HttpCall call) {
         // Rejects a call without an id, which would otherwise get a random one.
         call.params().get(ID_REQUIRED);
@@ -219,21 +208,50 @@ public final class NamespaceRoutes {
         return RecordJson.success(true);
     }
 
+    private Operation deleteOperation() {
+        return Operation.of("Deletes a namespace that has no instances and no entries.", this::delete)
+                .params(ID_ARGUMENT)
+                .returns(Boolean.class);
+    }
+
     private Response delete(HttpCall call) {
         call.await(namespaces.delete(call.params().get(ID_ARGUMENT)));
         return RecordJson.success(true);
+    }
+
+    private Operation detailOperation(Format format) {
+        return Operation.of("Returns a namespace.", call -> detail(call, format))
+                .params(ID_ARGUMENT)
+                .returns(Row.class);
     }
 
     private Response detail(HttpCall call, Format format) {
         return RecordJson.success(find(call.params().get(ID_ARGUMENT), format));
     }
 
+    private Operation countOperation() {
+        return Operation.of("Returns 1 if a namespace was created, otherwise 0.", this::count)
+                .params(ID_ARGUMENT)
+                .returns(Integer.class);
+    }
+
     private Response count(HttpCall call) {
         return RecordJson.success(namespaces.find(call.params().get(ID_ARGUMENT)) == null ? 0 : 1);
     }
 
+    private Operation existsOperation() {
+        return Operation.of("Tells whether a namespace exists.", this::exists)
+                .params(CHECKED_ID_ARGUMENT)
+                .returns(Boolean.class);
+    }
+
     private Response exists(HttpCall call) {
         return RecordJson.success(namespaces.exists(call.params().get(CHECKED_ID_ARGUMENT)));
+    }
+
+    private Operation listOperation(Routes routes, Format format) {
+        return Operation.of("Lists the namespaces.", routes.limited(call -> RecordJson.success(list(format))))
+                .returns(Row[].class);
     }
 
     private List<Row> list(Format format) {

@@ -37,31 +37,30 @@ final class ProbeRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v1/console/health", Access.OPEN)
-                .get(
-                        "/liveness",
-                        Operation.of(LIVENESS, call -> loopStuck.getAsBoolean() ? Response.text(500, STUCK) : V1_OK)
-                                .returnsText())
-                .get(
-                        "/readiness",
-                        Operation.of(READINESS, call -> readiness.isReady() ? V1_OK : Response.text(500, NOT_READY))
-                                .returnsText());
-        Operation liveness = Operation.of(LIVENESS, call -> live()).returns(String.class);
+                .get("/liveness", livenessV1Operation())
+                .get("/readiness", readinessV1Operation());
+        Operation liveness = livenessOperation();
         routes.under(List.of("/v2/console/health", "/v3/admin/core/state"), Access.OPEN)
                 .get("/liveness", liveness)
-                .get(
-                        "/readiness",
-                        Operation.of(
-                                        "Tells by its code whether this member is ready; the status is 200 either way.",
-                                        call -> ready(200))
-                                .returns(String.class));
+                .get("/readiness", readinessOperation());
         routes.under("/v3/console/health", Access.OPEN)
                 .get("/liveness", liveness)
-                .get("/readiness", Operation.of(READINESS, call -> ready(500)).returns(String.class));
-        routes.under("/v1/ns/health", Access.OPEN)
-                .get(
-                        "/server",
-                        Operation.of("Returns a greeting with the number of services.", call -> hello())
-                                .returnsBare(Greeting.class));
+                .get("/readiness", consoleReadinessOperation());
+        routes.under("/v1/ns/health", Access.OPEN).get("/server", helloOperation());
+    }
+
+    private Operation livenessV1Operation() {
+        return Operation.of(LIVENESS, call -> loopStuck.getAsBoolean() ? Response.text(500, STUCK) : V1_OK)
+                .returnsText();
+    }
+
+    private Operation readinessV1Operation() {
+        return Operation.of(READINESS, call -> readiness.isReady() ? V1_OK : Response.text(500, NOT_READY))
+                .returnsText();
+    }
+
+    private Operation livenessOperation() {
+        return Operation.of(LIVENESS, call -> live()).returns(String.class);
     }
 
     private Response live() {
@@ -70,11 +69,27 @@ final class ProbeRoutes {
                 : ResultBody.OK;
     }
 
+    private Operation readinessOperation() {
+        return Operation.of(
+                        "Tells by its code whether this member is ready; the status is 200 either way.",
+                        call -> ready(200))
+                .returns(String.class);
+    }
+
+    private Operation consoleReadinessOperation() {
+        return Operation.of(READINESS, call -> ready(500)).returns(String.class);
+    }
+
     /** Some versions report "not ready" in the status, others only in the body. */
     private Response ready(int otherwise) {
         return readiness.isReady()
                 ? ResultBody.OK
                 : ResultBody.error(otherwise, ResultBody.Code.SERVER_ERROR, NOT_READY, null);
+    }
+
+    private Operation helloOperation() {
+        return Operation.of("Returns a greeting with the number of services.", call -> hello())
+                .returnsBare(Greeting.class);
     }
 
     private Response hello() {

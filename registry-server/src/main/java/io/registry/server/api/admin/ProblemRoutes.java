@@ -41,11 +41,12 @@ final class ProblemRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/state", Access.inspect(Subject.ALL))
-                .get(
-                        "/problems",
-                        Operation.of("Lists the cluster's current problems, with advice.", this::problems)
-                                .returns(Row[].class),
-                        Watch.ACROSS_MEMBERS);
+                .get("/problems", problemsOperation(), Watch.ACROSS_MEMBERS);
+    }
+
+    private Operation problemsOperation() {
+        return Operation.of("Lists the cluster's current problems, with advice.", this::problems)
+                .returns(Row[].class);
     }
 
     private Response problems(HttpCall call) {

@@ -61,38 +61,41 @@ final class PrometheusRoutes {
 
     void addTo(Routes routes) {
         routes.under("/prometheus", Access.discover(Subject.ALL))
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists all instances as targets for Prometheus.",
-                                        routes.limited(call -> targets(null, key -> true)))
-                                .returnsBare(TargetGroup[].class))
+                .get("", allOperation(routes))
                 .with(Access.discover(call -> Resource.namespace(call.variable(NAMESPACE))))
-                .get(
-                        "/namespaceId/{namespaceId}",
-                        Operation.of(
-                                        "Lists a namespace's instances as targets for Prometheus.",
-                                        routes.limited(this::ofNamespace))
-                                .params(NAMESPACE)
-                                .returnsBare(TargetGroup[].class))
+                .get("/namespaceId/{namespaceId}", namespaceOperation(routes))
                 .with(Access.discover(
                         call -> new Resource(call.variable(NAMESPACE), Resource.ALL, call.variable(SERVICE))))
-                .get(
-                        "/namespaceId/{namespaceId}/service/{service}",
-                        Operation.of(
-                                        "Lists a service's instances as targets for Prometheus.",
-                                        routes.limited(this::ofService))
-                                .params(NAMESPACE, SERVICE)
-                                .returnsBare(TargetGroup[].class));
+                .get("/namespaceId/{namespaceId}/service/{service}", serviceOperation(routes));
+    }
+
+    private Operation namespaceOperation(Routes routes) {
+        return Operation.of(
+                        "Lists a namespace's instances as targets for Prometheus.", routes.limited(this::ofNamespace))
+                .params(NAMESPACE)
+                .returnsBare(TargetGroup[].class);
     }
 
     private Response ofNamespace(HttpCall call) {
         return targets(call.variable(NAMESPACE), key -> true);
     }
 
+    private Operation serviceOperation(Routes routes) {
+        return Operation.of("Lists a service's instances as targets for Prometheus.", routes.limited(this::ofService))
+                .params(NAMESPACE, SERVICE)
+                .returnsBare(TargetGroup[].class);
+    }
+
     private Response ofService(HttpCall call) {
         String name = call.variable(SERVICE);
         return targets(call.variable(NAMESPACE), key -> key.name().equals(name));
+    }
+
+    private Operation allOperation(Routes routes) {
+        return Operation.of(
+                        "Lists all instances as targets for Prometheus.",
+                        routes.limited(call -> targets(null, key -> true)))
+                .returnsBare(TargetGroup[].class);
     }
 
     private Response targets(@Nullable String namespace, Predicate<ServiceKey> wanted) {

@@ -1,7 +1,6 @@
 package io.registry.server.api.admin;
 
 import io.registry.server.http.Access;
-import io.registry.server.http.Handler;
 import io.registry.server.http.Operation;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Routes;
@@ -30,27 +29,33 @@ final class ServerStateRoutes {
 
     void addTo(Routes routes) {
         routes.under(List.of("/v1/console/server", "/v3/console/server"), Access.OPEN)
-                .get(
-                        "/state",
-                        Operation.of(STATE, call -> RecordJson.bare(state))
-                                .returnsBare(Map.class, String.class, Object.class));
-        routes.under("/v3/admin/core", Access.OPEN)
-                .get(
-                        "/state",
-                        Operation.of(STATE, call -> RecordJson.success(state))
-                                .returns(Map.class, String.class, Object.class));
-        routes.under("/v1/console/server", Access.ANY_USER)
-                .get(
-                        "/announcement",
-                        Operation.of(ANNOUNCEMENT, call -> V1Result.success(""))
-                                .returnsBare(V1Result.class, String.class));
-        Handler empty = call -> RecordJson.success("");
+                .get("/state", bareStateOperation());
+        routes.under("/v3/admin/core", Access.OPEN).get("/state", stateOperation());
+        routes.under("/v1/console/server", Access.ANY_USER).get("/announcement", announcementV1Operation());
         routes.under("/v3/console/server", Access.ANY_USER)
-                .get("/announcement", Operation.of(ANNOUNCEMENT, empty).returns(String.class))
-                .get(
-                        "/guide",
-                        Operation.of("Returns an empty guide for Nacos's consoles.", empty)
-                                .returns(String.class));
+                .get("/announcement", announcementV3Operation())
+                .get("/guide", guideOperation());
+    }
+
+    private Operation bareStateOperation() {
+        return Operation.of(STATE, call -> RecordJson.bare(state)).returnsBare(Map.class, String.class, Object.class);
+    }
+
+    private Operation stateOperation() {
+        return Operation.of(STATE, call -> RecordJson.success(state)).returns(Map.class, String.class, Object.class);
+    }
+
+    private static Operation announcementV1Operation() {
+        return Operation.of(ANNOUNCEMENT, call -> V1Result.success("")).returnsBare(V1Result.class, String.class);
+    }
+
+    private static Operation announcementV3Operation() {
+        return Operation.of(ANNOUNCEMENT, call -> RecordJson.success("")).returns(String.class);
+    }
+
+    private static Operation guideOperation() {
+        return Operation.of("Returns an empty guide for Nacos's consoles.", call -> RecordJson.success(""))
+                .returns(String.class);
     }
 
     private static Map<String, @Nullable String> values(NodeInfo self, boolean access, boolean standalone) {

@@ -41,32 +41,39 @@ final class SwitchRoutes {
     void addTo(Routes routes) {
         Access inspect = Access.inspect(Subject.ALL);
         routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), inspect)
-                .get(
-                        "/switches",
-                        Operation.of(READ, call -> RecordJson.bare(SwitchValues.of(switches, false)))
-                                .returnsBare(Map.class, String.class, Object.class))
+                .get("/switches", readV1Operation())
                 .with(Access.ADMINISTER)
-                .put(
-                        "/switches",
-                        set(ENTRY.orBlank().argument(), VALUE.argument(), Response.OK)
-                                .returnsText());
+                .put("/switches", setV1Operation());
 
-        Param.Given<String> value =
-                VALUE.map(text -> text.isBlank() ? "" : text).required();
-        Operation set = set(ENTRY.required(), value, ResultBody.OK).returns(String.class);
+        Operation set = setOperation();
         routes.under(List.of("/v2/ns/operator", "/v2/ns/ops"), inspect)
-                .get("/switches", read(false))
+                .get("/switches", readOperation(false))
                 .with(Access.ADMINISTER)
                 .put("/switches", set);
         routes.under("/v3/admin/ns/ops", inspect)
-                .get("/switches", read(true))
+                .get("/switches", readOperation(true))
                 .with(Access.ADMINISTER)
                 .put("/switches", set);
     }
 
-    private Operation read(boolean v3) {
+    private Operation readV1Operation() {
+        return Operation.of(READ, call -> RecordJson.bare(SwitchValues.of(switches, false)))
+                .returnsBare(Map.class, String.class, Object.class);
+    }
+
+    private Operation readOperation(boolean v3) {
         return Operation.of(READ, call -> RecordJson.success(SwitchValues.of(switches, v3)))
                 .returns(Map.class, String.class, Object.class);
+    }
+
+    private Operation setV1Operation() {
+        return set(ENTRY.orBlank().argument(), VALUE.argument(), Response.OK).returnsText();
+    }
+
+    private Operation setOperation() {
+        Param.Given<String> value =
+                VALUE.map(text -> text.isBlank() ? "" : text).required();
+        return set(ENTRY.required(), value, ResultBody.OK).returns(String.class);
     }
 
     private Operation set(Param.Given<String> entry, Param.Given<String> value, Response done) {

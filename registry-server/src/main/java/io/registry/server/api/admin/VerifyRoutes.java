@@ -95,19 +95,15 @@ final class VerifyRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/cluster/distro/service", Access.inspect(Subject.SERVICE))
-                .get(
-                        "/verify",
-                        Operation.of("Compares a service's ephemeral records across members.", this::verify)
-                                .params(ServiceNames.SERVICE_ARGUMENT)
-                                .returns(Verification.class))
+                .get("/verify", verifyOperation())
                 .with(Access.operate(Subject.SERVICE))
-                .post(
-                        "/repair",
-                        Operation.of(
-                                        "Makes all members fetch a service's differing records again.",
-                                        Conflicts.as409(this::repair))
-                                .params(ServiceNames.SERVICE_ARGUMENT)
-                                .returns(Repair.class));
+                .post("/repair", repairOperation());
+    }
+
+    private Operation verifyOperation() {
+        return Operation.of("Compares a service's ephemeral records across members.", this::verify)
+                .params(ServiceNames.SERVICE_ARGUMENT)
+                .returns(Verification.class);
     }
 
     private Response verify(HttpCall call) {
@@ -126,6 +122,13 @@ final class VerifyRoutes {
                 listed(hidden),
                 orphans.size(),
                 orphans.stream().limit(LISTED_MAX).map(ClientId::value).toList()));
+    }
+
+    private Operation repairOperation() {
+        return Operation.of(
+                        "Makes all members fetch a service's differing records again.", Conflicts.as409(this::repair))
+                .params(ServiceNames.SERVICE_ARGUMENT)
+                .returns(Repair.class);
     }
 
     private Response repair(HttpCall call) {

@@ -45,15 +45,16 @@ final class VisibleNamespaces {
     }
 
     void addTo(Routes routes) {
+        routes.under("/v3/admin/core/namespace", Access.ANY_USER).get("/visible", listOperation(routes));
+    }
+
+    private Operation listOperation(Routes routes) {
         Handler counting = routes.limited(this::list);
-        routes.under("/v3/admin/core/namespace", Access.ANY_USER)
-                .get(
-                        "/visible",
-                        Operation.of(
-                                        "Lists the namespaces in which you hold a permission, also those that were never created.",
-                                        call -> call.params().get(COUNTS) ? counting.handle(call) : list(call))
-                                .params(COUNTS)
-                                .returns(Row[].class));
+        return Operation.of(
+                        "Lists the namespaces in which you hold a permission, also those that were never created.",
+                        call -> call.params().get(COUNTS) ? counting.handle(call) : list(call))
+                .params(COUNTS)
+                .returns(Row[].class);
     }
 
     private Response list(HttpCall call) {

@@ -69,15 +69,17 @@ final class HistoryImportRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.ADMINISTER.audited(Audit.BY_HANDLER))
-                .post(
-                        "/import",
-                        Operation.of(
-                                        "Creates an entry with the versions that it had in another registry, the oldest first. Status 409 if it exists.",
-                                        RollbackRoutes.withConflicts(this::create))
-                                .params(ConfigParams.KEY)
-                                .body(EntryWithHistory.class)
-                                .carrying(calls.configuration().textBytesMax())
-                                .returns(Boolean.class));
+                .post("/import", createOperation());
+    }
+
+    private Operation createOperation() {
+        return Operation.of(
+                        "Creates an entry with the versions that it had in another registry, the oldest first. Status 409 if it exists.",
+                        RollbackRoutes.withConflicts(this::create))
+                .params(ConfigParams.KEY)
+                .body(EntryWithHistory.class)
+                .carrying(calls.configuration().textBytesMax())
+                .returns(Boolean.class);
     }
 
     private Response create(HttpCall call) {

@@ -16,7 +16,6 @@ import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
-import io.registry.server.http.Input;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.RecordJson;
@@ -75,6 +74,10 @@ final class ListenerQueries {
             PeerCall.json("config.listeners", ConfigKey.class, Found.class);
     private static final PeerCall<Address, Found> OF_ADDRESS =
             PeerCall.json("config.listened", Address.class, Found.class);
+    private static final String ENTRY_SUMMARY =
+            "Returns the addresses that listen to an entry, each with the MD5 of its copy.";
+    private static final String ADDRESS_SUMMARY =
+            "Returns the entries that an address listens to and that you may read, each with the MD5 of its copy.";
 
     private final ConfigOperator configuration;
     private final ConfigListeners connected;
@@ -98,49 +101,29 @@ final class ListenerQueries {
     }
 
     void addTo(Routes routes) {
-        String entrySummary = "Returns the addresses that listen to an entry, each with the MD5 of its copy.";
         Access ofEntry = Access.inspect(ConfigParams.ENTRY);
-        routes.under("/v1/cs/configs", ofEntry)
-                .get(
-                        "/listener",
-                        Operation.of(
-                                        entrySummary,
-                                        routes.limitedAcrossMembers(
-                                                call -> ofEntry(call).v1()))
-                                .params(ConfigParams.KEY, AGGREGATION)
-                                .returnsBare(V1Status.class));
-        routes.under(ConfigRoutes.V3, ofEntry)
-                .get(
-                        "/listener",
-                        Operation.of(
-                                        entrySummary,
-                                        routes.limitedAcrossMembers(
-                                                call -> ofEntry(call).v3()))
-                                .params(ConfigParams.KEY, AGGREGATION)
-                                .returns(Status.class));
+        routes.under("/v1/cs/configs", ofEntry).get("/listener", ofEntryV1Operation(routes));
+        routes.under(ConfigRoutes.V3, ofEntry).get("/listener", ofEntryV3Operation(routes));
 
-        String addressSummary =
-                "Returns the entries that an address listens to and that you may read, each with the MD5 of its copy.";
-        Input[] address = {IP, ConfigParams.NAMESPACE, ALL, AGGREGATION};
-        routes.under("/v1/cs/listener", Access.ANY_USER)
-                .get(
-                        "",
-                        Operation.of(
-                                        addressSummary,
-                                        routes.limitedAcrossMembers(
-                                                call -> ofAddress(call, ServiceKey.DEFAULT_NAMESPACE)
-                                                        .v1()))
-                                .params(address)
-                                .returnsBare(V1Status.class));
+        routes.under("/v1/cs/listener", Access.ANY_USER).get("", ofAddressV1Operation(routes));
         routes.under(List.of("/v3/admin/cs/listener", "/v3/console/cs/config/listener/ip"), Access.ANY_USER)
-                .get(
-                        "",
-                        Operation.of(
-                                        addressSummary,
-                                        routes.limitedAcrossMembers(
-                                                call -> ofAddress(call, "").v3()))
-                                .params(address)
-                                .returns(Status.class));
+                .get("", ofAddressV3Operation(routes));
+    }
+
+    private Operation ofEntryV1Operation(Routes routes) {
+        return Operation.of(
+                        ENTRY_SUMMARY,
+                        routes.limitedAcrossMembers(call -> ofEntry(call).v1()))
+                .params(ConfigParams.KEY, AGGREGATION)
+                .returnsBare(V1Status.class);
+    }
+
+    private Operation ofEntryV3Operation(Routes routes) {
+        return Operation.of(
+                        ENTRY_SUMMARY,
+                        routes.limitedAcrossMembers(call -> ofEntry(call).v3()))
+                .params(ConfigParams.KEY, AGGREGATION)
+                .returns(Status.class);
     }
 
     private Answer ofEntry(HttpCall call) {
@@ -148,6 +131,23 @@ final class ListenerQueries {
         List<Listener> listeners = new ArrayList<>(local(key).listeners());
         List<String> unreachable = addOthers(call, OF_ENTRY, key, listeners);
         return new Answer("config", md5s(listeners.stream(), Listener::address), unreachable);
+    }
+
+    private Operation ofAddressV1Operation(Routes routes) {
+        return Operation.of(
+                        ADDRESS_SUMMARY,
+                        routes.limitedAcrossMembers(call ->
+                                ofAddress(call, ServiceKey.DEFAULT_NAMESPACE).v1()))
+                .params(IP, ConfigParams.NAMESPACE, ALL, AGGREGATION)
+                .returnsBare(V1Status.class);
+    }
+
+    private Operation ofAddressV3Operation(Routes routes) {
+        return Operation.of(
+                        ADDRESS_SUMMARY,
+                        routes.limitedAcrossMembers(call -> ofAddress(call, "").v3()))
+                .params(IP, ConfigParams.NAMESPACE, ALL, AGGREGATION)
+                .returns(Status.class);
     }
 
     /** {@code unspoken} is the namespace that the names of entries leave out. */

@@ -79,41 +79,21 @@ final class RollbackRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
-                .post(
-                        "/rollback",
-                        Operation.of(
-                                        "Stores a version of an entry again, also of a deleted one. A conflict has status 409.",
-                                        withConflicts(this::rollBack))
-                                .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER)
-                                .returns(Boolean.class))
+                .post("/rollback", rollBackOperation())
                 .with(Access.discover(ConfigParams.ALL_ENTRIES))
-                .get(
-                        "/deleted",
-                        Operation.of(
-                                        "Lists the last version of each deleted entry of a namespace, the newest first.",
-                                        routes.limited(this::deleted))
-                                .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
-                                .params(FILTERS)
-                                .returns(Page.class, VersionRow.class),
-                        Watch.LOCAL)
+                .get("/deleted", deletedOperation(routes), Watch.LOCAL)
                 .with(Access.discover(REWOUND))
-                .get(
-                        "/rewind",
-                        Operation.of(
-                                        "Shows what taking a namespace back to a point in time would do.",
-                                        routes.limited(this::preview))
-                                .params(NAMESPACE, AT, VersionRoutes.PAGING)
-                                .params(FILTERS)
-                                .returns(RewindReport.class))
+                .get("/rewind", previewOperation(routes))
                 .with(Access.configure(REWOUND))
-                .post(
-                        "/rewind",
-                        Operation.of(
-                                        "Takes all entries of a namespace back to a point in time, atomically.",
-                                        routes.limited(withConflicts(this::rewind)))
-                                .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
-                                .params(FILTERS)
-                                .returns(RewindReport.class));
+                .post("/rewind", rewindOperation(routes));
+    }
+
+    private Operation rollBackOperation() {
+        return Operation.of(
+                        "Stores a version of an entry again, also of a deleted one. A conflict has status 409.",
+                        withConflicts(this::rollBack))
+                .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER)
+                .returns(Boolean.class);
     }
 
     private Response rollBack(HttpCall call) {
@@ -138,16 +118,43 @@ final class RollbackRoutes {
         return call.params();
     }
 
+    private Operation deletedOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the last version of each deleted entry of a namespace, the newest first.",
+                        routes.limited(this::deleted))
+                .params(ConfigParams.NAMESPACE, VersionRoutes.PAGING)
+                .params(FILTERS)
+                .returns(Page.class, VersionRow.class);
+    }
+
     private Response deleted(HttpCall call) {
         Params params = unfiltered(call);
         return ResultBody.success(VersionRow.page(
                 params.get(VersionRoutes.PAGING).of(history.deleted(params.get(ConfigParams.NAMESPACE)))));
     }
 
+    private Operation previewOperation(Routes routes) {
+        return Operation.of(
+                        "Shows what taking a namespace back to a point in time would do.",
+                        routes.limited(this::preview))
+                .params(NAMESPACE, AT, VersionRoutes.PAGING)
+                .params(FILTERS)
+                .returns(RewindReport.class);
+    }
+
     private Response preview(HttpCall call) {
         Params params = unfiltered(call);
         return RecordJson.success(RewindReport.preview(
                 history.preview(params.get(NAMESPACE), params.get(AT)), params.get(VersionRoutes.PAGING)));
+    }
+
+    private Operation rewindOperation(Routes routes) {
+        return Operation.of(
+                        "Takes all entries of a namespace back to a point in time, atomically.",
+                        routes.limited(withConflicts(this::rewind)))
+                .params(NAMESPACE, AT, TOKEN, EVEN_IF_INCOMPLETE)
+                .params(FILTERS)
+                .returns(RewindReport.class);
     }
 
     private Response rewind(HttpCall call) {

@@ -52,13 +52,14 @@ final class SyntaxRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/cs/config", Access.ANY_CLIENT)
-                .post(
-                        "/syntax",
-                        Operation.of("Checks the syntax of a text without storing it.", this::check)
-                                .params(CONTENT, TYPE, DATA_ID)
-                                .carrying(textBytesMax)
-                                .returns(Verdict.class));
+        routes.under("/v3/admin/cs/config", Access.ANY_CLIENT).post("/syntax", checkOperation());
+    }
+
+    private Operation checkOperation() {
+        return Operation.of("Checks the syntax of a text without storing it.", this::check)
+                .params(CONTENT, TYPE, DATA_ID)
+                .carrying(textBytesMax)
+                .returns(Verdict.class);
     }
 
     private Response check(HttpCall call) {

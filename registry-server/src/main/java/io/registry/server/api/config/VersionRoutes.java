@@ -94,59 +94,21 @@ final class VersionRoutes {
     }
 
     private void addV1(Routes routes) {
-        Handler listOrOne = call -> call.params().get(SEARCH) == null
-                ? version(call, Api.V1, VersionRoutes::withText)
-                : Response.jsonUtf8(list(call).toBytes());
         routes.under("/v1/cs/history", READ)
-                .get(
-                        "",
-                        Operation.of("Returns a version of an entry; with search a list of them.", listOrOne)
-                                .params(ConfigParams.KEY, VERSION_ID, SEARCH, PAGING)
-                                .returnsBare(VersionRow.class)
-                                .returnsBare(Page.class, VersionRow.class))
+                .get("", readV1Operation())
                 .get("/previous", previous(Api.V1).returnsBare(VersionRow.class))
                 .with(READ_ALL)
-                .get(
-                        "/configs",
-                        Operation.of(
-                                        ENTRIES,
-                                        routes.limited(call ->
-                                                Response.jsonUtf8(entries(call).toBytes())))
-                                .params(ConfigParams.NAMESPACE)
-                                .returnsBare(EntryRow[].class));
+                .get("/configs", entriesV1Operation(routes));
     }
 
     private void add(Routes routes, List<String> bases, Api api, Watch watch) {
         routes.under(bases, READ)
-                .get(
-                        "/list",
-                        Operation.of(LIST, call -> ResultBody.success(list(call)))
-                                .params(ConfigParams.KEY, PAGING)
-                                .returns(Page.class, VersionRow.class),
-                        watch)
-                .get(
-                        "",
-                        orNull(
-                                api,
-                                Operation.of(ONE, call -> version(call, api, VersionRoutes::withText))
-                                        .params(ConfigParams.KEY, VERSION)
-                                        .returns(VersionRow.class)))
-                .get(
-                        "/detail",
-                        orNull(
-                                api,
-                                Operation.of(
-                                                "Returns a version with the texts before and after its change.",
-                                                call -> version(call, api, this::diff))
-                                        .params(ConfigParams.KEY, VERSION)
-                                        .returns(VersionDiff.class)))
+                .get("/list", listOperation(), watch)
+                .get("", versionOperation(api))
+                .get("/detail", diffOperation(api))
                 .get("/previous", orNull(api, previous(api).returns(VersionRow.class)))
                 .with(READ_ALL)
-                .get(
-                        "/configs",
-                        Operation.of(ENTRIES, routes.limited(call -> ResultBody.success(entries(call))))
-                                .params(ConfigParams.NAMESPACE)
-                                .returns(EntryRow[].class));
+                .get("/configs", entriesOperation(routes));
     }
 
     private static Operation orNull(Api api, Operation operation) {
@@ -157,9 +119,33 @@ final class VersionRoutes {
         return Operation.of(PREVIOUS, call -> previous(call, api)).params(ConfigParams.KEY, ENTRY_ID);
     }
 
+    private Operation listOperation() {
+        return Operation.of(LIST, call -> ResultBody.success(list(call)))
+                .params(ConfigParams.KEY, PAGING)
+                .returns(Page.class, VersionRow.class);
+    }
+
     private Utf8Json list(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
         return VersionRow.page(call.params().get(PAGING).of(history.versions(key)));
+    }
+
+    private Operation readV1Operation() {
+        Handler listOrOne = call -> call.params().get(SEARCH) == null
+                ? version(call, Api.V1, VersionRoutes::withText)
+                : Response.jsonUtf8(list(call).toBytes());
+        return Operation.of("Returns a version of an entry; with search a list of them.", listOrOne)
+                .params(ConfigParams.KEY, VERSION_ID, SEARCH, PAGING)
+                .returnsBare(VersionRow.class)
+                .returnsBare(Page.class, VersionRow.class);
+    }
+
+    private Operation versionOperation(Api api) {
+        return orNull(
+                api,
+                Operation.of(ONE, call -> version(call, api, VersionRoutes::withText))
+                        .params(ConfigParams.KEY, VERSION)
+                        .returns(VersionRow.class));
     }
 
     private Response version(HttpCall call, Api api, Function<ConfigVersion, Object> row) {
@@ -192,6 +178,16 @@ final class VersionRoutes {
         return VersionRow.of(version, true);
     }
 
+    private Operation diffOperation(Api api) {
+        return orNull(
+                api,
+                Operation.of(
+                                "Returns a version with the texts before and after its change.",
+                                call -> version(call, api, this::diff))
+                        .params(ConfigParams.KEY, VERSION)
+                        .returns(VersionDiff.class));
+    }
+
     private VersionDiff diff(ConfigVersion version) {
         // The entry is read first, so that a change between the two reads is among the versions.
         ConfigEntry next = configuration.get(version.key());
@@ -201,6 +197,20 @@ final class VersionRoutes {
             }
         }
         return VersionDiff.of(version, next);
+    }
+
+    private Operation entriesV1Operation(Routes routes) {
+        return Operation.of(
+                        ENTRIES,
+                        routes.limited(call -> Response.jsonUtf8(entries(call).toBytes())))
+                .params(ConfigParams.NAMESPACE)
+                .returnsBare(EntryRow[].class);
+    }
+
+    private Operation entriesOperation(Routes routes) {
+        return Operation.of(ENTRIES, routes.limited(call -> ResultBody.success(entries(call))))
+                .params(ConfigParams.NAMESPACE)
+                .returns(EntryRow[].class);
     }
 
     private Utf8Json entries(HttpCall call) {

@@ -56,31 +56,18 @@ public final class AdminInstanceRoutes {
                 .delete("", forms.deregister())
                 .with(operate)
                 .put("", update)
-                .put(
-                        "/partial",
-                        Operation.of("Sets only the given fields of an instance.", this::patch)
-                                .params(ServiceNames.SERVICE, InstanceParams.REF, InstanceParams.PATCH)
-                                .returns(String.class))
+                .put("/partial", patchOperation())
                 .with(inspect)
-                .get(
-                        "",
-                        Operation.of("Returns an instance.", this::detail)
-                                .params(ServiceNames.SERVICE, InstanceParams.REF)
-                                .returns(Host.class))
-                .get(
-                        "/list",
-                        Operation.of("Lists the instances of a service, disabled ones too.", this::list)
-                                .params(ServiceNames.SERVICE, CLUSTER, InstanceParams.HEALTHY_ONLY)
-                                .returns(Host[].class));
+                .get("", detailOperation())
+                .get("/list", listOperation());
         MetadataBatch.enveloped(instances).addTo(admin);
-        routes.under(CONSOLE, operate)
-                .put("", update)
-                .with(inspect)
-                .get(
-                        "/list",
-                        Operation.of("Returns a page of a service's instances, disabled ones too.", this::page)
-                                .params(ServiceNames.SERVICE, CLUSTER, PAGING)
-                                .returns(Page.class, Host.class));
+        routes.under(CONSOLE, operate).put("", update).with(inspect).get("/list", pageOperation());
+    }
+
+    private Operation patchOperation() {
+        return Operation.of("Sets only the given fields of an instance.", this::patch)
+                .params(ServiceNames.SERVICE, InstanceParams.REF, InstanceParams.PATCH)
+                .returns(String.class);
     }
 
     private Response patch(HttpCall call) {
@@ -90,10 +77,22 @@ public final class AdminInstanceRoutes {
         return ResultBody.OK;
     }
 
+    private Operation detailOperation() {
+        return Operation.of("Returns an instance.", this::detail)
+                .params(ServiceNames.SERVICE, InstanceParams.REF)
+                .returns(Host.class);
+    }
+
     private Response detail(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE);
         Instance instance = instances.detail(service, call.params().get(InstanceParams.REF));
         return ResultBody.success(Response.json(InstanceJson.encode(instance, service)));
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Lists the instances of a service, disabled ones too.", this::list)
+                .params(ServiceNames.SERVICE, CLUSTER, InstanceParams.HEALTHY_ONLY)
+                .returns(Host[].class);
     }
 
     private Response list(HttpCall call) {
@@ -108,6 +107,12 @@ public final class AdminInstanceRoutes {
             }
         }
         return ResultBody.success(body.endArray());
+    }
+
+    private Operation pageOperation() {
+        return Operation.of("Returns a page of a service's instances, disabled ones too.", this::page)
+                .params(ServiceNames.SERVICE, CLUSTER, PAGING)
+                .returns(Page.class, Host.class);
     }
 
     private Response page(HttpCall call) {

@@ -81,35 +81,35 @@ final class AdminServiceRoutes {
                 .with(Access.inspect(Subject.SERVICE))
                 .get("", forms.detail(NacosDialect.V3), Watch.LOCAL)
                 .with(Access.inspect(Subject.NAMESPACE))
-                .get(
-                        "/list",
-                        Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
-                                .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, PAGING)
-                                .returns(Page.class, CatalogBodies.ServiceSummary.class)
-                                .returns(Page.class, ServiceHosts.class))
-                .get(
-                        "/subscribers",
-                        Operation.of(
-                                        "Lists the subscribers of the services whose group and name contain the given ones.",
-                                        routes.limited(this::subscribers))
-                                .params(ServiceNames.SERVICE, SubscriberList.EVERYWHERE, PAGING)
-                                .returns(Page.class, SubscriberRow.class))
+                .get("/list", listOperation(routes))
+                .get("/subscribers", subscribersOperation(routes))
                 .with(Access.ANY_USER)
-                .get(
-                        "/selector/types",
-                        Operation.of("Lists the types of selector.", call -> RecordJson.success(Selector.TYPES))
-                                .returns(String[].class));
+                .get("/selector/types", selectorTypesOperation());
         routes.under(List.of("/v3/admin/ns", "/v3/console/ns/service"), Checkers.ACCESS)
                 .put("/cluster", forms.updateCluster());
         routes.under("/v3/admin/ns/health", Access.operate(Subject.SERVICE))
                 .put("/instance", forms.setHealth())
                 .with(Access.ANY_USER)
-                .get(
-                        "/checkers",
-                        Operation.of(
-                                        "Lists the types of health check with their defaults.",
-                                        call -> RecordJson.success(Checkers.all()))
-                                .returns(Map.class, String.class, Object.class));
+                .get("/checkers", checkersOperation());
+    }
+
+    private static Operation selectorTypesOperation() {
+        return Operation.of("Lists the types of selector.", call -> RecordJson.success(Selector.TYPES))
+                .returns(String[].class);
+    }
+
+    private static Operation checkersOperation() {
+        return Operation.of(
+                        "Lists the types of health check with their defaults.",
+                        call -> RecordJson.success(Checkers.all()))
+                .returns(Map.class, String.class, Object.class);
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
+                .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, PAGING)
+                .returns(Page.class, CatalogBodies.ServiceSummary.class)
+                .returns(Page.class, ServiceHosts.class);
     }
 
     private Response list(HttpCall call) {
@@ -150,6 +150,14 @@ final class AdminServiceRoutes {
                 .field("selector", (String) null)
                 .field("ephemeral", (String) null)
                 .endObject();
+    }
+
+    private Operation subscribersOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the subscribers of the services whose group and name contain the given ones.",
+                        routes.limited(this::subscribers))
+                .params(ServiceNames.SERVICE, SubscriberList.EVERYWHERE, PAGING)
+                .returns(Page.class, SubscriberRow.class);
     }
 
     private Response subscribers(HttpCall call) {

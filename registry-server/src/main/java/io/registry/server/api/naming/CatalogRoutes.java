@@ -97,23 +97,17 @@ final class CatalogRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v1/ns/catalog", Access.inspect(Subject.NAMESPACE))
-                .get(
-                        "/services",
-                        Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
-                                .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, SERVICE_PAGING)
-                                .returnsBare(ServiceList.class)
-                                .returnsBare(ListedService[].class))
+                .get("/services", listOperation(routes))
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/service",
-                        Operation.of("Returns the settings of a service and its clusters.", this::detail)
-                                .params(ServiceParams.V1_SERVICE)
-                                .returnsBare(CatalogDetail.class))
-                .get(
-                        "/instances",
-                        Operation.of("Returns a page of the instances of a cluster.", this::instances)
-                                .params(ServiceParams.V1_SERVICE, CLUSTER, INSTANCE_PAGING)
-                                .returnsBare(HostList.class));
+                .get("/service", detailOperation())
+                .get("/instances", instancesOperation());
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of("Returns a page of the services of a namespace.", routes.limited(this::list))
+                .params(ServiceNames.NAMESPACE, FILTER, ServiceParams.WITH_INSTANCES, SERVICE_PAGING)
+                .returnsBare(ServiceList.class)
+                .returnsBare(ListedService[].class);
     }
 
     private Response list(HttpCall call) {
@@ -167,6 +161,12 @@ final class CatalogRoutes {
                 instance.enabled());
     }
 
+    private Operation detailOperation() {
+        return Operation.of("Returns the settings of a service and its clusters.", this::detail)
+                .params(ServiceParams.V1_SERVICE)
+                .returnsBare(CatalogDetail.class);
+    }
+
     private Response detail(HttpCall call) {
         ServiceView view = CatalogBodies.found(discovery, call.params().get(ServiceParams.V1_SERVICE));
         Function<String, Map<String, @Nullable Object>> checkers = secrets.shownTo(call, view);
@@ -189,6 +189,12 @@ final class CatalogRoutes {
                 CatalogBodies.selector(view),
                 CatalogBodies.metadata(view));
         return RecordJson.bare(new CatalogDetail(service, clusters));
+    }
+
+    private Operation instancesOperation() {
+        return Operation.of("Returns a page of the instances of a cluster.", this::instances)
+                .params(ServiceParams.V1_SERVICE, CLUSTER, INSTANCE_PAGING)
+                .returnsBare(HostList.class);
     }
 
     private Response instances(HttpCall call) {

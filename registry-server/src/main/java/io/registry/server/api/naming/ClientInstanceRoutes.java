@@ -36,18 +36,16 @@ final class ClientInstanceRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/client/ns/instance", Access.register(Subject.SERVICE))
-                .post(
-                        "",
-                        Operation.of("Registers an instance, or keeps it alive.", this::register)
-                                .params(ServiceNames.SERVICE, forms.described(), HEARTBEAT)
-                                .returns(String.class))
+                .post("", registerOperation())
                 .delete("", forms.deregister())
                 .with(Access.discover(Subject.SERVICE))
-                .get(
-                        "/list",
-                        Operation.of("Lists the enabled instances of a service.", this::list)
-                                .params(ServiceNames.SERVICE, InstanceParams.SELECTION)
-                                .returns(Host[].class));
+                .get("/list", listOperation());
+    }
+
+    private Operation registerOperation() {
+        return Operation.of("Registers an instance, or keeps it alive.", this::register)
+                .params(ServiceNames.SERVICE, forms.described(), HEARTBEAT)
+                .returns(String.class);
     }
 
     private Response register(HttpCall call) {
@@ -61,6 +59,12 @@ final class ClientInstanceRoutes {
         return answer.code() == HeartbeatResult.OK
                 ? ResultBody.OK
                 : ResultBody.error(200, ResultBody.Code.INSTANCE_NOT_FOUND, null);
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Lists the enabled instances of a service.", this::list)
+                .params(ServiceNames.SERVICE, InstanceParams.SELECTION)
+                .returns(Host[].class);
     }
 
     private Response list(HttpCall call) {

@@ -31,32 +31,23 @@ final class ClusterRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v1/ns", Checkers.ACCESS)
-                .put(
-                        "/cluster",
-                        Operation.of("Sets the health check of a cluster.", this::update)
-                                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG)
-                                .returnsText())
+                .put("/cluster", updateOperation())
                 .with(Access.ANY_USER)
-                .get(
-                        "/health/checkers",
-                        Operation.of(
-                                        "Lists the types of health check with their defaults.",
-                                        call -> RecordJson.bare(Checkers.all()))
-                                .returnsBare(Map.class, String.class, Object.class));
+                .get("/health/checkers", checkersOperation());
         routes.under(List.of("/v1/ns/health", "/v1/ns/health/instance"), Access.operate(Subject.SERVICE))
-                .put(
-                        "",
-                        Operation.of(
-                                        "Sets the health of a persistent instance whose cluster has no check.",
-                                        this::setHealth)
-                                .params(
-                                        ServiceNames.SERVICE,
-                                        InstanceParams.IP,
-                                        InstanceParams.PORT,
-                                        InstanceParams.V1_CLUSTER,
-                                        InstanceParams.HEALTHY,
-                                        VALID)
-                                .returnsText());
+                .put("", setHealthOperation());
+    }
+
+    private static Operation checkersOperation() {
+        return Operation.of(
+                        "Lists the types of health check with their defaults.", call -> RecordJson.bare(Checkers.all()))
+                .returnsBare(Map.class, String.class, Object.class);
+    }
+
+    private Operation updateOperation() {
+        return Operation.of("Sets the health check of a cluster.", this::update)
+                .params(ServiceNames.SERVICE, ServiceParams.CLUSTER, ServiceParams.CLUSTER_CONFIG)
+                .returnsText();
     }
 
     private Response update(HttpCall call) {
@@ -66,6 +57,18 @@ final class ClusterRoutes {
                 params.get(ServiceParams.CLUSTER),
                 params.get(ServiceParams.CLUSTER_CONFIG)));
         return Response.OK;
+    }
+
+    private Operation setHealthOperation() {
+        return Operation.of("Sets the health of a persistent instance whose cluster has no check.", this::setHealth)
+                .params(
+                        ServiceNames.SERVICE,
+                        InstanceParams.IP,
+                        InstanceParams.PORT,
+                        InstanceParams.V1_CLUSTER,
+                        InstanceParams.HEALTHY,
+                        VALID)
+                .returnsText();
     }
 
     private Response setHealth(HttpCall call) {

@@ -70,32 +70,21 @@ final class DrainRoutes {
     }
 
     void addTo(Routes routes) {
+        routes.under("/v3/admin/ns/drain", Access.operate(Subject.ALL).audited(Audit.BY_HANDLER))
+                .put("", startOperation(routes))
+                .delete("", removeOperation())
+                .with(Access.inspect(Subject.ALL))
+                .get("/preview", previewOperation(routes))
+                .get("/list", listOperation(routes), Watch.LOCAL);
+    }
+
+    private Operation startOperation(Routes routes) {
         // Only a client target needs a scan. The drain of an address must not wait behind those of others.
         Handler scanning = routes.limited(this::start);
         Handler start = call -> call.params().sent(CLIENT) == null ? start(call) : scanning.handle(call);
-        routes.under("/v3/admin/ns/drain", Access.operate(Subject.ALL).audited(Audit.BY_HANDLER))
-                .put(
-                        "",
-                        Operation.of("Takes an address or a client out of traffic in all services.", start)
-                                .params(TARGET, Expiry.AT, Expiry.AFTER)
-                                .returns(DrainRow.class))
-                .delete(
-                        "",
-                        Operation.of("Ends a drain, and returns whether there was one.", this::remove)
-                                .params(TARGET, ID)
-                                .returns(Boolean.class))
-                .with(Access.inspect(Subject.ALL))
-                .get(
-                        "/preview",
-                        Operation.of("Counts what a drain would affect.", routes.limited(this::preview))
-                                .params(TARGET)
-                                .returns(DrainPreview.class))
-                .get(
-                        "/list",
-                        Operation.of("Lists the drains.", routes.limited(this::list))
-                                .params(LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
-                                .returns(Page.class, DrainRow.class),
-                        Watch.LOCAL);
+        return Operation.of("Takes an address or a client out of traffic in all services.", start)
+                .params(TARGET, Expiry.AT, Expiry.AFTER)
+                .returns(DrainRow.class);
     }
 
     private Response start(HttpCall call) {
@@ -103,6 +92,12 @@ final class DrainRoutes {
         Drain drain = call.await(drains.start(params.get(TARGET), Expiry.read(params, drains.nowMillis())));
         audit.accept(new RegistryEvent.Drained(drain, call.origin()));
         return RecordJson.success(row(drain));
+    }
+
+    private Operation removeOperation() {
+        return Operation.of("Ends a drain, and returns whether there was one.", this::remove)
+                .params(TARGET, ID)
+                .returns(Boolean.class);
     }
 
     private Response remove(HttpCall call) {
@@ -117,6 +112,12 @@ final class DrainRoutes {
         return RecordJson.success(removed.isPresent());
     }
 
+    private Operation previewOperation(Routes routes) {
+        return Operation.of("Counts what a drain would affect.", routes.limited(this::preview))
+                .params(TARGET)
+                .returns(DrainPreview.class);
+    }
+
     private Response preview(HttpCall call) {
         DrainOperator.Preview preview = drains.preview(call.params().get(TARGET));
         List<EmptiedService> emptied = preview.emptied().stream()
@@ -124,6 +125,12 @@ final class DrainRoutes {
                 .toList();
         return RecordJson.success(
                 new DrainPreview(preview.instances(), preview.services(), preview.emptiedCount(), emptied));
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of("Lists the drains.", routes.limited(this::list))
+                .params(LISTED_IP, SearchTerms.PARAM, SORT, PAGING)
+                .returns(Page.class, DrainRow.class);
     }
 
     private Response list(HttpCall call) {

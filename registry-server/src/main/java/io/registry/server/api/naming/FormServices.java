@@ -87,21 +87,15 @@ final class FormServices {
     /** Adds the routes that create, update and delete a service, and returns their group. */
     RouteGroup addWrites(Routes routes, String... paths) {
         return routes.under(List.of(paths), Access.operate(Subject.SERVICE))
-                .post(
-                        "",
-                        Operation.of("Creates a service.", this::create)
-                                .params(ServiceNames.SERVICE, SETTINGS)
-                                .returns(String.class))
-                .put(
-                        "",
-                        Operation.of("Replaces the settings of a service.", this::update)
-                                .params(ServiceNames.SERVICE, SETTINGS)
-                                .returns(String.class))
-                .delete(
-                        "",
-                        Operation.of("Deletes a service that has no instances.", this::delete)
-                                .params(ServiceNames.SERVICE_ARGUMENT)
-                                .returns(String.class));
+                .post("", createOperation())
+                .put("", updateOperation())
+                .delete("", deleteOperation());
+    }
+
+    private Operation createOperation() {
+        return Operation.of("Creates a service.", this::create)
+                .params(ServiceNames.SERVICE, SETTINGS)
+                .returns(String.class);
     }
 
     private Response create(HttpCall call) {
@@ -110,10 +104,22 @@ final class FormServices {
         return ResultBody.OK;
     }
 
+    private Operation updateOperation() {
+        return Operation.of("Replaces the settings of a service.", this::update)
+                .params(ServiceNames.SERVICE, SETTINGS)
+                .returns(String.class);
+    }
+
     private Response update(HttpCall call) {
         call.await(services.update(
                 call.params().get(ServiceNames.SERVICE), call.params().get(SETTINGS)));
         return ResultBody.OK;
+    }
+
+    private Operation deleteOperation() {
+        return Operation.of("Deletes a service that has no instances.", this::delete)
+                .params(ServiceNames.SERVICE_ARGUMENT)
+                .returns(String.class);
     }
 
     private Response delete(HttpCall call) {

@@ -55,22 +55,15 @@ final class MassLossRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns/hold", Access.inspect(Subject.SERVICE_OR_ALL))
-                .get(
-                        "/list",
-                        Operation.of(
-                                        "Lists this member's holds; that of a named service with its instances.",
-                                        this::list)
-                                .params(ServiceNames.NAME, ServiceNames.GROUP, NAMESPACE, PAGING)
-                                .returns(Page.class, HoldRow.class),
-                        Watch.LOCAL)
+                .get("/list", listOperation(), Watch.LOCAL)
                 .with(Access.operate(Subject.SERVICE))
-                .delete(
-                        "",
-                        Operation.of(
-                                        "Ends the hold of a service, and returns the number of instances removed.",
-                                        this::release)
-                                .params(ServiceNames.SERVICE)
-                                .returns(Integer.class));
+                .delete("", releaseOperation());
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Lists this member's holds; that of a named service with its instances.", this::list)
+                .params(ServiceNames.NAME, ServiceNames.GROUP, NAMESPACE, PAGING)
+                .returns(Page.class, HoldRow.class);
     }
 
     private Response list(HttpCall call) {
@@ -113,6 +106,12 @@ final class MassLossRoutes {
                 instance.cluster(),
                 instance.healthy(),
                 lost.cause().externalName());
+    }
+
+    private Operation releaseOperation() {
+        return Operation.of("Ends the hold of a service, and returns the number of instances removed.", this::release)
+                .params(ServiceNames.SERVICE)
+                .returns(Integer.class);
     }
 
     private Response release(HttpCall call) {

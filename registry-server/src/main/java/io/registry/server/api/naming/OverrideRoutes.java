@@ -76,25 +76,16 @@ final class OverrideRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/ns/override", Access.operate(Subject.SERVICE))
-                .put(
-                        "",
-                        Operation.of("Sets weight, enabled or metadata on top of the registered values.", this::set)
-                                .params(ServiceNames.SERVICE, TARGET, InstanceParams.PATCH, Expiry.AT, Expiry.AFTER)
-                                .returns(String.class))
-                .delete(
-                        "",
-                        Operation.of("Removes an override, and returns whether there was one.", this::remove)
-                                .params(ServiceNames.SERVICE, TARGET)
-                                .returns(Boolean.class))
+                .put("", setOperation())
+                .delete("", removeOperation())
                 .with(Access.inspect(Subject.SERVICE))
-                .get(
-                        "/list",
-                        Operation.of(
-                                        "Lists the overrides of a service, or else of the namespace.",
-                                        routes.limited(this::list))
-                                .params(ServiceNames.NAME, ServiceNames.SERVICE, SearchTerms.PARAM, SORT, PAGING)
-                                .returns(Page.class, OverrideRow.class),
-                        Watch.LOCAL);
+                .get("/list", listOperation(routes), Watch.LOCAL);
+    }
+
+    private Operation setOperation() {
+        return Operation.of("Sets weight, enabled or metadata on top of the registered values.", this::set)
+                .params(ServiceNames.SERVICE, TARGET, InstanceParams.PATCH, Expiry.AT, Expiry.AFTER)
+                .returns(String.class);
     }
 
     private Response set(HttpCall call) {
@@ -107,9 +98,21 @@ final class OverrideRoutes {
         return ResultBody.OK;
     }
 
+    private Operation removeOperation() {
+        return Operation.of("Removes an override, and returns whether there was one.", this::remove)
+                .params(ServiceNames.SERVICE, TARGET)
+                .returns(Boolean.class);
+    }
+
     private Response remove(HttpCall call) {
         Params params = call.params();
         return RecordJson.success(call.await(overrides.remove(params.get(ServiceNames.SERVICE), params.get(TARGET))));
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of("Lists the overrides of a service, or else of the namespace.", routes.limited(this::list))
+                .params(ServiceNames.NAME, ServiceNames.SERVICE, SearchTerms.PARAM, SORT, PAGING)
+                .returns(Page.class, OverrideRow.class);
     }
 
     private Response list(HttpCall call) {

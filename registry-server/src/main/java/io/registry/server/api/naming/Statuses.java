@@ -33,14 +33,15 @@ record Statuses(List<String> ips) {
     /** Adds the route; {@code key} reads {@link #KEY} from the parameters or the path. */
     static void addTo(RouteGroup group, String path, Function<HttpCall, String> key, Discovery discovery) {
         Function<HttpCall, ServiceKey> service = call -> service(call.params(), key.apply(call));
-        group.with(Access.discover(Subject.service(service)))
-                .get(
-                        path,
-                        Operation.of(
-                                        "Lists the addresses of a service with their health.",
-                                        call -> RecordJson.bare(of(discovery.service(service.apply(call)))))
-                                .params(KEY, ServiceNames.NAMESPACE)
-                                .returnsBare(Statuses.class));
+        group.with(Access.discover(Subject.service(service))).get(path, operation(service, discovery));
+    }
+
+    private static Operation operation(Function<HttpCall, ServiceKey> service, Discovery discovery) {
+        return Operation.of(
+                        "Lists the addresses of a service with their health.",
+                        call -> RecordJson.bare(of(discovery.service(service.apply(call)))))
+                .params(KEY, ServiceNames.NAMESPACE)
+                .returnsBare(Statuses.class);
     }
 
     private static Statuses of(@Nullable ServiceView view) {

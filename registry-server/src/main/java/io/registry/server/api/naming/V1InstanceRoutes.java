@@ -50,46 +50,22 @@ final class V1InstanceRoutes {
 
     void addTo(Routes routes) {
         RouteGroup group = routes.under("/v1/ns/instance", Access.register(Subject.SERVICE))
-                .post(
-                        "",
-                        Operation.of("Registers an instance.", this::register)
-                                .params(ServiceNames.SERVICE, described)
-                                .returnsText())
-                .delete(
-                        "",
-                        Operation.of("Deregisters an instance.", this::deregister)
-                                .params(ServiceNames.SERVICE, InstanceParams.V1_REF)
-                                .returnsText())
+                .post("", registerOperation())
+                .delete("", deregisterOperation())
                 .with(Access.operate(Subject.SERVICE))
-                .put(
-                        "",
-                        Operation.of(
-                                        "Sets an instance's weight, enabled and metadata; absent ones take their defaults.",
-                                        this::update)
-                                .params(ServiceNames.SERVICE, InstanceParams.V1_REF, described)
-                                .returnsText())
-                .patch(
-                        "",
-                        Operation.of("Sets only the given fields of an instance.", this::patch)
-                                .params(ServiceNames.SERVICE, InstanceParams.V1_REF, InstanceParams.PATCH)
-                                .returnsText())
+                .put("", updateOperation())
+                .patch("", patchOperation())
                 .with(Access.discover(Subject.SERVICE))
-                .get(
-                        "",
-                        Operation.of("Returns an instance.", this::detail)
-                                .params(ServiceNames.SERVICE, InstanceParams.V1_REF)
-                                .returnsBare(V1Instance.class))
-                .get(
-                        "/list",
-                        Operation.of("Lists the enabled instances of a service.", this::list)
-                                .params(
-                                        ServiceNames.SERVICE,
-                                        InstanceParams.V1_SELECTION,
-                                        UDP_PORT,
-                                        InstanceListApi.APP)
-                                .returnsBare(InstanceListApi.ServiceInfo.class));
+                .get("", detailOperation())
+                .get("/list", listOperation());
         MetadataBatch.bare(instances).addTo(group);
         Statuses.addTo(group, "/statuses", call -> call.params().get(Statuses.KEY), discovery);
+    }
+
+    private Operation registerOperation() {
+        return Operation.of("Registers an instance.", this::register)
+                .params(ServiceNames.SERVICE, described)
+                .returnsText();
     }
 
     private Response register(HttpCall call) {
@@ -106,11 +82,25 @@ final class V1InstanceRoutes {
         return Response.OK;
     }
 
+    private Operation deregisterOperation() {
+        return Operation.of("Deregisters an instance.", this::deregister)
+                .params(ServiceNames.SERVICE, InstanceParams.V1_REF)
+                .returnsText();
+    }
+
     private Response deregister(HttpCall call) {
         Params params = call.params();
         call.await(instances.deregister(
                 call.origin(), params.get(ServiceNames.SERVICE), params.get(InstanceParams.V1_REF)));
         return Response.OK;
+    }
+
+    private Operation updateOperation() {
+        return Operation.of(
+                        "Sets an instance's weight, enabled and metadata; absent ones take their defaults.",
+                        this::update)
+                .params(ServiceNames.SERVICE, InstanceParams.V1_REF, described)
+                .returnsText();
     }
 
     private Response update(HttpCall call) {
@@ -126,11 +116,23 @@ final class V1InstanceRoutes {
         return Response.OK;
     }
 
+    private Operation patchOperation() {
+        return Operation.of("Sets only the given fields of an instance.", this::patch)
+                .params(ServiceNames.SERVICE, InstanceParams.V1_REF, InstanceParams.PATCH)
+                .returnsText();
+    }
+
     private Response patch(HttpCall call) {
         Params params = call.params();
         call.await(instances.patch(
                 params.get(ServiceNames.SERVICE), params.get(InstanceParams.V1_REF), params.get(InstanceParams.PATCH)));
         return Response.OK;
+    }
+
+    private Operation detailOperation() {
+        return Operation.of("Returns an instance.", this::detail)
+                .params(ServiceNames.SERVICE, InstanceParams.V1_REF)
+                .returnsBare(V1Instance.class);
     }
 
     private Response detail(HttpCall call) {
@@ -145,6 +147,12 @@ final class V1InstanceRoutes {
                 instance.healthy(),
                 instance.shownId(service.groupedName()),
                 instance.metadata()));
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Lists the enabled instances of a service.", this::list)
+                .params(ServiceNames.SERVICE, InstanceParams.V1_SELECTION, UDP_PORT, InstanceListApi.APP)
+                .returnsBare(InstanceListApi.ServiceInfo.class);
     }
 
     private Response list(HttpCall call) {

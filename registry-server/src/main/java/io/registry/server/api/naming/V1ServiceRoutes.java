@@ -94,65 +94,45 @@ public final class V1ServiceRoutes {
 
     public void addTo(Routes routes) {
         routes.under("/v1/ns/service", Access.operate(Subject.SERVICE))
-                .post(
-                        "",
-                        Operation.of("Creates a service for persistent instances.", this::create)
-                                .params(
-                                        ServiceParams.V1_SERVICE,
-                                        ServiceParams.THRESHOLD,
-                                        InstanceParams.METADATA_OR_NONE,
-                                        Selectors.PARAM)
-                                .returnsText())
-                .put(
-                        "",
-                        Operation.of("Replaces the settings of a service.", this::update)
-                                .params(
-                                        ServiceParams.V1_SERVICE,
-                                        REQUIRED_THRESHOLD,
-                                        InstanceParams.METADATA_OR_NONE,
-                                        Selectors.PARAM)
-                                .returnsText())
-                .delete(
-                        "",
-                        Operation.of("Deletes a service that has no instances.", this::delete)
-                                .params(ServiceParams.V1_SERVICE)
-                                .returnsText())
+                .post("", createOperation())
+                .put("", updateOperation())
+                .delete("", deleteOperation())
                 .with(Access.discover(Subject.SERVICE))
-                .get(
-                        "",
-                        Operation.of("Returns the settings of a service and its clusters.", this::detail)
-                                .params(ServiceParams.V1_SERVICE)
-                                .returnsBare(V1Service.class))
+                .get("", detailOperation())
                 .with(Access.discover(Subject.GROUP))
-                .get(
-                        "/list",
-                        Operation.of("Returns a page of the names of a group's services.", this::list)
-                                .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
-                                .returnsBare(V1ServiceNames.class))
+                .get("/list", listOperation())
                 .with(Access.discover(Subject.NAMESPACE_OR_ALL))
-                .get(
-                        "/names",
-                        Operation.of("Lists the names of services by namespace.", routes.limited(this::names))
-                                .params(ANY_NAMESPACE, EXPRESSION)
-                                .returnsBare(NamesByNamespace.class))
+                .get("/names", namesOperation(routes))
                 .with(Access.inspect(Subject.NAMESPACE))
-                .get(
-                        "/subscribers",
-                        Operation.of(
-                                        "Lists the subscribers of the services whose group and name contain the given ones.",
-                                        routes.limited(this::subscribers))
-                                .params(ServiceParams.V1_SERVICE, SubscriberList.EVERYWHERE, SUBSCRIBER_PAGING)
-                                .returnsBare(V1Subscribers.class))
+                .get("/subscribers", subscribersOperation(routes))
                 .with(Access.ANY_USER)
-                .get(
-                        "/selector/types",
-                        Operation.of("Lists the types of selector.", call -> V1Result.success(Selector.TYPES))
-                                .returnsBare(V1Result.class, String[].class));
+                .get("/selector/types", selectorTypesOperation());
+    }
+
+    private static Operation selectorTypesOperation() {
+        return Operation.of("Lists the types of selector.", call -> V1Result.success(Selector.TYPES))
+                .returnsBare(V1Result.class, String[].class);
+    }
+
+    private Operation createOperation() {
+        return Operation.of("Creates a service for persistent instances.", this::create)
+                .params(
+                        ServiceParams.V1_SERVICE,
+                        ServiceParams.THRESHOLD,
+                        InstanceParams.METADATA_OR_NONE,
+                        Selectors.PARAM)
+                .returnsText();
     }
 
     private Response create(HttpCall call) {
         call.await(services.create(named(call.params()), settings(call.params(), ServiceParams.THRESHOLD)));
         return Response.OK;
+    }
+
+    private Operation updateOperation() {
+        return Operation.of("Replaces the settings of a service.", this::update)
+                .params(ServiceParams.V1_SERVICE, REQUIRED_THRESHOLD, InstanceParams.METADATA_OR_NONE, Selectors.PARAM)
+                .returnsText();
     }
 
     private Response update(HttpCall call) {
@@ -175,9 +155,21 @@ public final class V1ServiceRoutes {
         return new ServiceMetadata(false, share, params.get(InstanceParams.METADATA_OR_NONE), selector);
     }
 
+    private Operation deleteOperation() {
+        return Operation.of("Deletes a service that has no instances.", this::delete)
+                .params(ServiceParams.V1_SERVICE)
+                .returnsText();
+    }
+
     private Response delete(HttpCall call) {
         call.await(services.delete(call.params().get(ServiceParams.V1_SERVICE)));
         return Response.OK;
+    }
+
+    private Operation detailOperation() {
+        return Operation.of("Returns the settings of a service and its clusters.", this::detail)
+                .params(ServiceParams.V1_SERVICE)
+                .returnsBare(V1Service.class);
     }
 
     private Response detail(HttpCall call) {
@@ -198,6 +190,12 @@ public final class V1ServiceRoutes {
                 clusters));
     }
 
+    private Operation listOperation() {
+        return Operation.of("Returns a page of the names of a group's services.", this::list)
+                .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
+                .returnsBare(V1ServiceNames.class);
+    }
+
     private Response list(HttpCall call) {
         Params params = call.params();
         Page<String> names = PageBody.rows(
@@ -205,6 +203,12 @@ public final class V1ServiceRoutes {
                         .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
                 ServiceKey::name);
         return RecordJson.bare(new V1ServiceNames(names.totalCount(), names.pageItems()));
+    }
+
+    private Operation namesOperation(Routes routes) {
+        return Operation.of("Lists the names of services by namespace.", routes.limited(this::names))
+                .params(ANY_NAMESPACE, EXPRESSION)
+                .returnsBare(NamesByNamespace.class);
     }
 
     private Response names(HttpCall call) {
@@ -233,6 +237,14 @@ public final class V1ServiceRoutes {
         body.name(key).beginObject();
         byNamespace.forEach((namespace, names) -> PageBody.list(body.name(namespace), names, "by namespaceId or expr"));
         body.endObject();
+    }
+
+    private Operation subscribersOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the subscribers of the services whose group and name contain the given ones.",
+                        routes.limited(this::subscribers))
+                .params(ServiceParams.V1_SERVICE, SubscriberList.EVERYWHERE, SUBSCRIBER_PAGING)
+                .returnsBare(V1Subscribers.class);
     }
 
     private Response subscribers(HttpCall call) {

@@ -70,35 +70,18 @@ final class V2InstanceRoutes {
                 .put("/beat", HeartbeatApi.operation(this::beat, ServiceParams.GROUPED, InstanceParams.CLUSTER))
                 .with(Access.operate(Subject.SERVICE))
                 .put("", forms.update())
-                .patch(
-                        "",
-                        Operation.of("Sets an instance's weight, enabled and metadata.", this::patch)
-                                .params(
-                                        ServiceParams.GROUPED,
-                                        IP,
-                                        PORT,
-                                        InstanceParams.OLD_CLUSTER,
-                                        WEIGHT,
-                                        ENABLED,
-                                        METADATA)
-                                .returnsText())
+                .patch("", patchOperation())
                 .with(Access.discover(Subject.SERVICE))
-                .get(
-                        "",
-                        Operation.of("Returns an instance.", this::detail)
-                                .params(ServiceNames.SERVICE_ARGUMENT, InstanceParams.REF_ARGUMENT)
-                                .returns(V2Instance.class))
-                .get(
-                        "/list",
-                        Operation.of("Lists the enabled instances of a service.", this::list)
-                                .params(
-                                        ServiceNames.SERVICE_ARGUMENT,
-                                        InstanceParams.SELECTION,
-                                        UDP_PORT,
-                                        InstanceListApi.APP)
-                                .returns(InstanceListApi.ServiceInfo.class));
+                .get("", detailOperation())
+                .get("/list", listOperation());
         MetadataBatch.enveloped(instances).addTo(group);
         Statuses.addTo(group, "/statuses/{key}", call -> call.variable(Statuses.KEY), discovery);
+    }
+
+    private Operation patchOperation() {
+        return Operation.of("Sets an instance's weight, enabled and metadata.", this::patch)
+                .params(ServiceParams.GROUPED, IP, PORT, InstanceParams.OLD_CLUSTER, WEIGHT, ENABLED, METADATA)
+                .returnsText();
     }
 
     /** As in Nacos, absent parameters are reported before a malformed name, weight or metadata. */
@@ -116,6 +99,12 @@ final class V2InstanceRoutes {
         return Response.OK;
     }
 
+    private Operation detailOperation() {
+        return Operation.of("Returns an instance.", this::detail)
+                .params(ServiceNames.SERVICE_ARGUMENT, InstanceParams.REF_ARGUMENT)
+                .returns(V2Instance.class);
+    }
+
     private Response detail(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE_ARGUMENT);
         Instance instance = instances.detail(service, call.params().get(InstanceParams.REF_ARGUMENT));
@@ -130,6 +119,12 @@ final class V2InstanceRoutes {
                 instance.metadata(),
                 instance.enabled(),
                 instance.ephemeral()));
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Lists the enabled instances of a service.", this::list)
+                .params(ServiceNames.SERVICE_ARGUMENT, InstanceParams.SELECTION, UDP_PORT, InstanceListApi.APP)
+                .returns(InstanceListApi.ServiceInfo.class);
     }
 
     private Response list(HttpCall call) {

@@ -52,19 +52,16 @@ final class V2ServiceRoutes {
                 .with(Access.discover(Subject.SERVICE))
                 .get("", forms.detail(NacosDialect.V2))
                 .with(Access.discover(Subject.GROUP))
-                .get(
-                        "/list",
-                        Operation.of("Returns a page of the names of a group's services.", this::list)
-                                .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
-                                .returns(V2ServiceNames.class));
+                .get("/list", listOperation());
         routes.under(List.of("/v2/ns/health", "/v2/ns/health/instance"), Access.operate(Subject.SERVICE))
                 .put("", forms.setHealth());
-        routes.under("/v2/ns/catalog", Access.inspect(Subject.SERVICE))
-                .get(
-                        "/instances",
-                        Operation.of("Returns a page of the instances of a service.", this::instances)
-                                .params(ServiceParams.GROUPED, CLUSTER, HEALTHY, ENABLED, PAGING)
-                                .returns(V2HostList.class));
+        routes.under("/v2/ns/catalog", Access.inspect(Subject.SERVICE)).get("/instances", instancesOperation());
+    }
+
+    private Operation listOperation() {
+        return Operation.of("Returns a page of the names of a group's services.", this::list)
+                .params(ServiceNames.NAMESPACE, ServiceNames.GROUP, PAGING)
+                .returns(V2ServiceNames.class);
     }
 
     private Response list(HttpCall call) {
@@ -74,6 +71,12 @@ final class V2ServiceRoutes {
                         .of(discovery.keys(params.get(ServiceNames.NAMESPACE), params.get(ServiceNames.GROUP))),
                 ServiceKey::name);
         return RecordJson.success(new V2ServiceNames(names.totalCount(), names.pageItems()));
+    }
+
+    private Operation instancesOperation() {
+        return Operation.of("Returns a page of the instances of a service.", this::instances)
+                .params(ServiceParams.GROUPED, CLUSTER, HEALTHY, ENABLED, PAGING)
+                .returns(V2HostList.class);
     }
 
     private Response instances(HttpCall call) {

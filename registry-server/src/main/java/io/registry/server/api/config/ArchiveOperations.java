@@ -1,0 +1,63 @@
+package io.registry.server.api.config;
+
+import io.registry.server.http.Dialect;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+
+/** Exports and imports entries as zip archives. */
+final class ArchiveOperations {
+
+    static final String ZIP = "application/zip";
+
+    private final ConfigCalls calls;
+    private final ConfigSearch search;
+
+    ArchiveOperations(ConfigCalls calls, ConfigSearch search) {
+        this.calls = calls;
+        this.search = search;
+    }
+
+    Operation exportOperation(Routes routes) {
+        return Operation.of("Exports entries as a zip archive.", routes.limited(this::export))
+                .params(ConfigSearch.EXPORT)
+                .returnsFile(ZIP);
+    }
+
+    Response export(HttpCall call) {
+        return search.export(call.params().get(ConfigSearch.EXPORT));
+    }
+
+    Operation importOperation(Routes routes) {
+        return importing(
+                        "Imports a zip archive of entries.",
+                        routes.limited(call -> RecordJson.success(importArchive(call))))
+                .returns(ConfigImport.Report.class);
+    }
+
+    ConfigImport.Report importArchive(HttpCall call) {
+        return new ConfigImport(calls, call).run();
+    }
+
+    Operation previewOperation(Routes routes) {
+        return uploading(
+                        "Shows what importing a zip archive would change. Writes nothing.",
+                        routes.limited(call -> RecordJson.success(new ConfigImport(calls, call).preview())))
+                .returns(ImportPreview.class);
+    }
+
+    Operation importing(String summary, Handler handler) {
+        return uploading(summary, handler).params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID);
+    }
+
+    private Operation uploading(String summary, Handler handler) {
+        return Operation.of(summary, handler)
+                .params(ConfigImport.NAMESPACE, ConfigParams.NAMESPACE)
+                .carrying(calls.configuration().textBytesMax())
+                .upload(ZIP)
+                .upload(Dialect.MULTIPART);
+    }
+}

@@ -1,0 +1,143 @@
+package io.registry.server.api.config;
+
+import io.registry.proto.codec.ConfigAnswers;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.V1Result;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Reads, publishes and removes one entry. */
+final class EntryOperations {
+
+    static final Param<String> SHOW = Param.text(
+            "show", "With all, returns the entry with its details as JSON, or an empty body if it is absent.");
+    static final Response TRUE = RecordJson.success(true);
+
+    private static final String ABSENT_V2 =
+            "{\"code\":20004,\"message\":\"resource not found\",\"data\":\"" + ConfigAnswers.ABSENT + "\"}\n";
+
+    /** The HTTP date format. */
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
+            .withZone(ZoneOffset.UTC);
+
+    private final ConfigCalls calls;
+    private final LongTexts longTexts;
+
+    EntryOperations(ConfigCalls calls, LongTexts longTexts) {
+        this.calls = calls;
+        this.longTexts = longTexts;
+    }
+
+    Operation publishOperation() {
+        return Operation.of("Creates or replaces an entry.", call -> publish(call, TRUE))
+                .params(ConfigParams.KEY, ConfigCalls.DRAFT, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
+                .carrying(calls.configuration().textBytesMax())
+                .returns(Boolean.class);
+    }
+
+    Response publish(HttpCall call, Response done) {
+        calls.publish(call);
+        return done;
+    }
+
+    Operation removeOperation() {
+        return Operation.of("Removes an entry.", call -> remove(call, TRUE))
+                .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
+                .returns(Boolean.class);
+    }
+
+    Response remove(HttpCall call, Response done) {
+        calls.remove(call);
+        return done;
+    }
+
+    Response readV1(HttpCall call) {
+        ConfigEntry entry = calls.get(call);
+        if ("all".equals(call.params().get(SHOW))) {
+            return Response.jsonUtf8(
+                    entry == null ? new byte[0] : encode(entry, () -> RecordJson.bytes(row(call, entry))));
+        }
+        if (entry == null) {
+            return Response.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
+        }
+        return withHeaders(encode(entry, () -> Response.text(200, entry.text())), entry);
+    }
+
+    Operation readV2Operation() {
+        return Operation.of("Returns the text of an entry.", this::readV2)
+                .params(ConfigParams.KEY, ConfigCalls.TAG)
+                .returns(String.class);
+    }
+
+    private Response readV2(HttpCall call) {
+        ConfigEntry entry = calls.get(call);
+        return entry == null
+                ? Response.bare(404, ABSENT_V2)
+                : withHeaders(encode(entry, () -> RecordJson.success(entry.text())), entry);
+    }
+
+    Operation detailOperation(int absentStatus) {
+        return Operation.of(
+                        "Returns an entry with its details, or code 20004 if it is absent.",
+                        call -> detail(call, absentStatus))
+                .params(ConfigParams.KEY, ConfigCalls.TAG)
+                .returns(EntryRow.class);
+    }
+
+    private Response detail(HttpCall call, int absentStatus) {
+        ConfigEntry entry = calls.get(call);
+        return entry == null
+                ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
+                : encode(entry, () -> RecordJson.success(row(call, entry)));
+    }
+
+    Operation catalogOperation() {
+        return Operation.of("Returns the details of an entry without its text, or null if it is absent.", this::catalog)
+                .params(ConfigParams.KEY)
+                .returnsBare(V1Result.class, CatalogRow.class)
+                .returnsBare(V1Result.class, Void.class);
+    }
+
+    private Response catalog(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        ConfigEntry entry = calls.configuration().get(key);
+        return V1Result.success(
+                entry == null
+                        ? null
+                        : CatalogRow.of(entry, calls.configuration().history().newest(key)));
+    }
+
+    private <T> T encode(ConfigEntry entry, Supplier<T> response) {
+        return longTexts.encode(entry.text().length(), response);
+    }
+
+    private static Response withHeaders(Response response, ConfigEntry entry) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("Config-Type", entry.type());
+        headers.put("Content-MD5", entry.md5());
+        headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(entry.changedMillis())));
+        // Older versions stored any text. Tomcat would drop such a header, and log the key on every read.
+        if (entry.encryptedDataKey().chars().allMatch(c -> c <= 0xff)) {
+            headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
+        }
+        return response.with(headers).uncached();
+    }
+
+    private static EntryRow row(HttpCall call, ConfigEntry entry) {
+        return EntryRow.of(call.params().get(ConfigParams.KEY), entry, true);
+    }
+}

@@ -1,0 +1,102 @@
+package io.registry.server.api.config;
+
+import io.registry.server.core.query.Page;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.Routes;
+import java.util.function.Function;
+
+/** Lists and compares entries, and clones or removes those that a call lists. */
+final class ListOperations {
+
+    private final ConfigSearch search;
+    private final ConfigBatches batches;
+    private final NamespaceComparison comparison;
+
+    ListOperations(ConfigSearch search, ConfigBatches batches, NamespaceComparison comparison) {
+        this.search = search;
+        this.batches = batches;
+        this.comparison = comparison;
+    }
+
+    Operation listOperation(Routes routes) {
+        return Operation.of(
+                        "Lists entries, without their texts.",
+                        routes.limited(call -> ResultBody.success(search.list(call, false))))
+                .params(ConfigSearch.LIST)
+                .returns(Page.class, EntryRow.class);
+    }
+
+    Operation listWithTextsOperation(Routes routes) {
+        return Operation.of("Lists entries, with their texts.", routes.limited(this::listWithTexts))
+                .params(ConfigSearch.LIST)
+                .returnsBare(Page.class, EntryRow.class);
+    }
+
+    Response listWithTexts(HttpCall call) {
+        return search.list(call, true);
+    }
+
+    Operation batchesOperation(Routes routes) {
+        return Operation.of(
+                        "Divides the entries that match into batches that fit one export, clone or removal.",
+                        routes.limited(call ->
+                                RecordJson.success(search.batches(call.params().get(EntryFilter.PARAMS)))))
+                .params(EntryFilter.PARAMS)
+                .returns(ConfigSearch.Batch[].class);
+    }
+
+    Operation compareOperation(Routes routes) {
+        return Operation.of(
+                        "Compares the entries of two namespaces. Needs the permission to read both.",
+                        routes.limited(comparison::compare))
+                .params(NamespaceComparison.QUERY)
+                .returns(NamespaceComparison.Report.class);
+    }
+
+    Operation removeByIdsOperation(Routes routes) {
+        return Operation.of(
+                        "Removes entries by their ids. Needs the permission to change each.",
+                        routes.limited(call -> removeByIds(call, EntryOperations.TRUE)))
+                .params(ConfigParams.IDS, ConfigParams.NAMESPACE, ConfigCalls.REMOVAL)
+                .returns(Boolean.class);
+    }
+
+    Response removeByIds(HttpCall call, Response done) {
+        batches.remove(call);
+        return done;
+    }
+
+    Operation previewCloneOperation(Routes routes) {
+        return Operation.of(
+                        "Shows what a clone would change, and writes nothing. Needs its permissions, and that to read each copy.",
+                        routes.limited(call -> RecordJson.success(batches.previewCopy(call))))
+                .params(ConfigBatches.TARGET_NAMESPACE)
+                .body(ConfigBatches.AdminCopy[].class)
+                .returns(ImportPreview.class);
+    }
+
+    Operation adminCloneOperation(Routes routes) {
+        return cloning(routes, ConfigBatches.AdminCopy[].class, ConfigBatches.AdminCopy::asCopy);
+    }
+
+    Operation consoleCloneOperation(Routes routes) {
+        return cloning(routes, ConfigBatches.Copy[].class, copy -> copy);
+    }
+
+    private <T> Operation cloning(Routes routes, Class<T[]> body, Function<T, ConfigBatches.Copy> asCopy) {
+        return Operation.of(
+                        "Copies entries into a namespace. Needs the permission to read each original and to change each copy.",
+                        routes.limited(call -> RecordJson.success(batches.copy(call, body, asCopy))))
+                .params(ConfigBatches.TARGET_NAMESPACE, ConfigImport.POLICY)
+                .body(body)
+                .returns(ConfigImport.Report.class);
+    }
+
+    ConfigImport.Report cloneV1(HttpCall call) {
+        return batches.copy(call, ConfigBatches.Copy[].class, copy -> copy);
+    }
+}

@@ -1,0 +1,134 @@
+package io.registry.server.api.config;
+
+import io.registry.server.auth.Rule;
+import io.registry.server.core.query.Page;
+import io.registry.server.http.Access;
+import io.registry.server.http.Dialect;
+import io.registry.server.http.Handler;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.V1Result;
+
+/**
+ * {@code /v1/cs/configs}, where parameters select what a call does. Access rule and handler must agree on that, so both
+ * ask the same function. Parameters that only some choices require are declared optional first.
+ */
+final class V1ConfigOperations {
+
+    private static final Response TRUE = Response.jsonUtf8(RecordJson.bytes(true));
+    private static final Param.Given<Boolean> EXPORT =
+            ConfigParams.flag("exportV2", "If true, exports entries as a zip archive.");
+    private static final Param.Given<Boolean> IMPORT =
+            ConfigParams.flag("import", "If true, imports the zip archive in the body.");
+    private static final Param.Given<Boolean> BETA = ConfigParams.flag("beta", "Not offered: true gets status 501.");
+    private static final Param.Given<Boolean> CLONE =
+            ConfigParams.flag("clone", "If true, clones the entries that the JSON body names.");
+    private static final Param<String> DELETE_BY = Param.text(
+            "delType",
+            "With ids, removes the entries that ids names. Any other value removes the one entry that the call names.");
+
+    static final Access GET_ACCESS = Access.discover(
+                    call -> (Get.of(call) == Get.ENTRY ? ConfigParams.ENTRY : ConfigParams.ALL_ENTRIES).of(call))
+            .except(call -> Get.of(call) == Get.LIST && EntryFilter.spansNamespaces(call), Rule.ANY_CLIENT);
+    static final Access POST_ACCESS = Access.configure(
+                    call -> (Post.of(call) == Post.IMPORT ? ConfigImport.TARGET : ConfigParams.ENTRY).of(call))
+            .except(call -> Post.of(call) == Post.CLONE, Rule.ANY_CLIENT);
+    static final Access DELETE_ACCESS =
+            Access.configure(ConfigParams.ENTRY).except(V1ConfigOperations::removesByIds, Rule.ANY_CLIENT);
+
+    private enum Get {
+        ARCHIVE,
+        LIST,
+        ENTRY;
+
+        static Get of(HttpCall call) {
+            Params params = call.params();
+            if (params.get(ConfigSearch.OLD_FORMAT) || params.get(EXPORT)) {
+                return ARCHIVE;
+            }
+            return params.text(EntryFilter.SEARCH.name()) == null ? ENTRY : LIST;
+        }
+    }
+
+    private enum Post {
+        IMPORT,
+        CLONE,
+        PUBLISH;
+
+        static Post of(HttpCall call) {
+            if (call.params().get(V1ConfigOperations.IMPORT)) {
+                return IMPORT;
+            }
+            return call.params().get(V1ConfigOperations.CLONE) ? CLONE : PUBLISH;
+        }
+    }
+
+    private final EntryOperations entries;
+    private final ListOperations lists;
+    private final ArchiveOperations archives;
+
+    V1ConfigOperations(EntryOperations entries, ListOperations lists, ArchiveOperations archives) {
+        this.entries = entries;
+        this.lists = lists;
+        this.archives = archives;
+    }
+
+    Operation getOperation(Routes routes, Response notOffered) {
+        Handler export = routes.limited(archives::export);
+        Handler list = call -> call.params().get(BETA) ? notOffered : lists.listWithTexts(call);
+        Handler searchTexts = routes.limited(list);
+        Handler handler = call -> switch (Get.of(call)) {
+            case ARCHIVE -> export.handle(call);
+            case LIST -> (EntryFilter.readsTexts(call.params()) ? searchTexts : list).handle(call);
+            case ENTRY -> call.params().get(BETA) ? notOffered : entries.readV1(call);
+        };
+        return Operation.of("Returns the text of an entry; with search a list, and with exportV2 an archive.", handler)
+                .params(ConfigSearch.LIST, EXPORT, ConfigSearch.EXPORT)
+                .params(ConfigParams.KEY, EntryOperations.SHOW, ConfigCalls.TAG, BETA)
+                .returnsText()
+                .returnsBare(EntryRow.class)
+                .returnsBare(Page.class, EntryRow.class)
+                .returnsFile(ArchiveOperations.ZIP);
+    }
+
+    Operation postOperation(Routes routes) {
+        Handler importArchive = routes.limited(call -> result(archives.importArchive(call)));
+        Handler clone = routes.limited(call -> result(lists.cloneV1(call)));
+        Handler handler = call -> switch (Post.of(call)) {
+            case IMPORT -> importArchive.handle(call);
+            case CLONE -> clone.handle(call);
+            case PUBLISH -> entries.publish(call, TRUE);
+        };
+        return archives.importing("Creates or replaces an entry, imports an archive, or clones entries.", handler)
+                .params(IMPORT, ConfigParams.DATA_ID, ConfigCalls.CONTENT)
+                .params(ConfigParams.KEY, ConfigCalls.DRAFT, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
+                .params(CLONE, ConfigBatches.TARGET_NAMESPACE)
+                .body(ConfigBatches.Copy[].class)
+                .upload(Dialect.FORM)
+                .returnsBare(Boolean.class)
+                .returnsBare(V1Result.class, ConfigImport.Report.class);
+    }
+
+    private static Response result(ConfigImport.Report report) {
+        return Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "success", report)));
+    }
+
+    Operation deleteOperation(Routes routes) {
+        Handler removeByIds = routes.limited(call -> lists.removeByIds(call, V1Result.success(true)));
+        Handler handler = call -> removesByIds(call) ? removeByIds.handle(call) : entries.remove(call, TRUE);
+        return Operation.of("Removes an entry, or with delType several.", handler)
+                .params(ConfigParams.DATA_ID, ConfigParams.KEY, DELETE_BY, ConfigParams.IDS)
+                .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL)
+                .returnsBare(Boolean.class)
+                .returnsBare(V1Result.class, Boolean.class);
+    }
+
+    private static boolean removesByIds(HttpCall call) {
+        return "ids".equals(call.params().get(DELETE_BY));
+    }
+}
