@@ -1,6 +1,7 @@
 package io.registry.server.dns;
 
 import io.registry.api.model.Instance;
+import io.registry.server.core.client.EurekaMark;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -23,9 +24,6 @@ record InstanceRecords(
 
     /** HAProxy divides SRV weights by 256, so this gives it ten steps. */
     private static final int WEIGHT_MAX = 2_560;
-
-    /** The metadata key under which a Eureka instance keeps the address that it has registered beside its host name. */
-    private static final String EUREKA_IP = "eureka.ipAddr";
 
     /** See {@link RecordFactory#target}. */
     private record Endpoint(String target, int port, double weight) {
@@ -57,7 +55,7 @@ record InstanceRecords(
     /** Prefers a known address to a host name, which forwarders and load balancers would not resolve. */
     private static @Nullable String target(Instance instance) {
         String registered = RecordFactory.target(instance.ip());
-        String ip = instance.metadata().get(EUREKA_IP);
+        String ip = instance.metadata().get(EurekaMark.IP_KEY);
         if (ip == null || (registered != null && !RecordFactory.isHost(registered))) {
             return registered;
         }

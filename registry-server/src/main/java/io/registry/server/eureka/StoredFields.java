@@ -43,7 +43,7 @@ final class StoredFields {
     /** Precedes each key of the client's metadata that means something else to this server. */
     static final String RESERVED_PREFIX = "eureka.metadata.";
 
-    static final String IP = "eureka.ipAddr";
+    static final String IP = EurekaMark.IP_KEY;
     static final String VIP = "eureka.vipAddress";
     static final String SECURE_VIP = "eureka.secureVipAddress";
     static final String HOME_PAGE = "eureka.homePageUrl";

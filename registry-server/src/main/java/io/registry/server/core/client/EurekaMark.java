@@ -10,6 +10,9 @@ public final class EurekaMark {
     /** The metadata key of the client's own status, which every such registration has. */
     public static final String KEY = "eureka.status";
 
+    /** The metadata key of the address that an instance has registered beside its host name. */
+    public static final String IP_KEY = "eureka.ipAddr";
+
     private EurekaMark() {}
 
     /** Over Nacos's HTTP API an instance gets an id only from a generator, which no Eureka registration names. */
