@@ -92,9 +92,8 @@ public final class ForcedCluster {
     }
 
     private void replay() throws IOException {
-        new LogFiles(root.resolve("current")).check();
+        RaftMember.recover(root);
         new VoteFile(root.resolve("current")).recover();
-        snapshots.recover();
         try (RaftStorage storage = StorageImplUtils.newRaftStorage(
                 root.toFile(), SizeInBytes.ZERO, RaftStorage.StartupOption.RECOVER, CorruptionPolicy.EXCEPTION)) {
             storage.initialize();

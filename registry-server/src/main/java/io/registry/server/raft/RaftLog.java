@@ -203,7 +203,7 @@ public final class RaftLog implements PersistentLog {
     }
 
     private void open(List<ClusterMember> members) throws IOException {
-        continuity.check(RaftMember.recover(config));
+        continuity.check(RaftMember.recover(RaftMember.directory(config)));
         OpenLog opening = new OpenLog();
         GroupTransport transport = group == null
                 ? null

@@ -79,13 +79,14 @@ final class RaftMember implements AutoCloseable {
     /**
      * Removes what a crash has left unfinished. Call before {@link #open}.
      *
+     * @param directory that of the group
      * @return the last index that the files hold; -1 if there are none
      * @throws UnusableLogException if the files are corrupt or have a gap
      */
-    static long recover(RaftConfig config) throws IOException {
-        LogFiles files = new LogFiles(directory(config).resolve("current"));
+    static long recover(Path directory) throws IOException {
+        LogFiles files = new LogFiles(directory.resolve("current"));
         var segments = files.check();
-        SnapshotFiles snapshots = new SnapshotFiles(directory(config));
+        SnapshotFiles snapshots = new SnapshotFiles(directory);
         snapshots.recover();
         return files.lastIndex(snapshots.latestIndex(), segments);
     }
