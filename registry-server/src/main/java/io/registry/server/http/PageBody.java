@@ -1,11 +1,16 @@
 package io.registry.server.http;
 
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
-import java.util.concurrent.atomic.LongAdder;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -34,13 +39,41 @@ public final class PageBody {
         if (page.pageItems().size() <= Paging.SIZE_MAX) {
             return page.map(row);
         }
-        LongAdder bytes = new LongAdder();
-        return page.map(item -> {
-            checkPage(bytes.sum());
-            R converted = row.apply(item);
-            bytes.add(RecordJson.bytes(converted).length);
-            return converted;
-        });
+        return new Page<>(
+                page.totalCount(), page.pageNumber(), page.pagesAvailable(), new EncodedRows<>(page.pageItems(), row));
+    }
+
+    /** Rows that had to be encoded to learn their size. {@link RecordJson} copies that JSON. */
+    private static final class EncodedRows<R> extends AbstractList<R> {
+        private final List<R> rows = new ArrayList<>();
+        private final Utf8Json json = new Utf8Json(1024).beginArray();
+
+        <T> EncodedRows(List<T> items, Function<T, R> row) {
+            for (T item : items) {
+                // The limit is that of the rows, without the separator before each.
+                checkPage(json.size() - rows.size());
+                R converted = row.apply(item);
+                rows.add(converted);
+                json.rawValue(RecordJson.bytes(converted));
+            }
+            json.endArray();
+        }
+
+        @JsonValue
+        @JsonRawValue
+        String json() {
+            return new String(json.toBytes(), StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public R get(int index) {
+            return rows.get(index);
+        }
+
+        @Override
+        public int size() {
+            return rows.size();
+        }
     }
 
     /**

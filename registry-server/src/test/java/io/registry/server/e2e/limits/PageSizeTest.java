@@ -3,12 +3,14 @@ package io.registry.server.e2e.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.PageBody;
+import io.registry.server.http.RecordJson;
 import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -16,6 +18,7 @@ import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -75,5 +78,24 @@ class PageSizeTest {
         assertThat(PageBody.rows(page, item -> "short").pageItems()).hasSize(COUNT);
         assertThatThrownBy(() -> PageBody.rows(page, item -> "x".repeat(40_000)))
                 .hasMessageContaining("smaller pageSize");
+    }
+
+    @Test
+    void rowsOfALongPageAreEncodedOnce() {
+        AtomicInteger reads = new AtomicInteger();
+        Page<String> page = new Paging(1, COUNT).of(Collections.nCopies(COUNT, "订单 \"😀\" \ud83d"));
+
+        byte[] json = RecordJson.bytes(PageBody.rows(page, text -> new CountedRow(text, reads)));
+
+        assertThat(json).isEqualTo(RecordJson.bytes(page));
+        assertThat(reads).hasValue(COUNT);
+    }
+
+    record CountedRow(String text, AtomicInteger reads) {
+        @JsonValue
+        String read() {
+            reads.incrementAndGet();
+            return text;
+        }
     }
 }
