@@ -2,11 +2,9 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.concurrent.ConcurrencyLimit;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.security.crypto.password.PasswordEncoder;
 
@@ -27,8 +25,7 @@ public final class BcryptPasswords implements Passwords {
     private static final String PLACEHOLDER = "something";
 
     private final PasswordEncoder encoder;
-    private final Semaphore running;
-    private final Semaphore admitted;
+    private final ConcurrencyLimit limit;
 
     /** Uses at most half of the processors. */
     public BcryptPasswords(int processors, int cost) {
@@ -38,13 +35,12 @@ public final class BcryptPasswords implements Passwords {
     BcryptPasswords(int processors, PasswordEncoder encoder) {
         this.encoder = encoder;
         int parallel = Math.max(1, processors / 2);
-        this.running = new Semaphore(parallel);
-        this.admitted = new Semaphore(parallel + WAITING_MAX);
+        this.limit = new ConcurrencyLimit(parallel, parallel + WAITING_MAX, WAIT_MAX, BcryptPasswords::overloaded);
     }
 
     @Override
     public String hash(String password) {
-        return withPermit(() -> {
+        return limit.run(() -> {
             String hash = encoder.encode(password);
             if (hash == null) {
                 throw new IllegalStateException("hash: null (expected: one)");
@@ -58,28 +54,7 @@ public final class BcryptPasswords implements Passwords {
         // bcrypt would truncate an oversized password. Reject it, and an empty one, in the usual time.
         int bytes = password.getBytes(StandardCharsets.UTF_8).length;
         boolean fits = bytes > 0 && bytes <= BYTES_MAX;
-        return withPermit(() -> encoder.matches(fits ? password : PLACEHOLDER, hash) && fits);
-    }
-
-    private <T> T withPermit(Supplier<T> work) {
-        if (!admitted.tryAcquire()) {
-            throw overloaded();
-        }
-        try {
-            if (!running.tryAcquire(WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw overloaded();
-            }
-            try {
-                return work.get();
-            } finally {
-                running.release();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
-        } finally {
-            admitted.release();
-        }
+        return limit.run(() -> encoder.matches(fits ? password : PLACEHOLDER, hash) && fits);
     }
 
     private static RegistryException overloaded() {

@@ -1,5 +1,8 @@
 package io.registry.server.http;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.concurrent.ConcurrencyLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,13 +22,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Routes {
 
+    /** People and scripts request full scans, and must leave CPU, memory and threads to the clients. */
+    private static final int SCANS_MAX = 2;
+
+    /** Running plus waiting scans. Each holds one of Tomcat's threads. */
+    private static final int SCAN_CALLERS_MAX = 16;
+
     /** Well below the timeouts of callers. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     private static final Mount UNMOUNTED = new Mount("", Dialect.JSON, Gate.OPEN);
 
-    private final ConcurrencyLimit scans = new ConcurrencyLimit(MAX_WAIT);
-    private final ConcurrencyLimit clusterScans = new ConcurrencyLimit(MAX_WAIT);
+    private final ConcurrencyLimit scans = scanLimit();
+    private final ConcurrencyLimit clusterScans = scanLimit();
     private final Map<String, Map<String, Route>> byPath = new HashMap<>();
     private final List<Route> patterns = new ArrayList<>();
     private final List<Route> all = new ArrayList<>();
@@ -97,12 +106,21 @@ public final class Routes {
 
     /** Wraps a handler that scans all services, clients or subscriptions in the shared {@link ConcurrencyLimit}. */
     public Handler limited(Handler handler) {
-        return call -> scans.answer(handler, call);
+        return call -> scans.run(() -> handler.handle(call));
     }
 
     /** Like {@link #limited}, for scans that wait for other members. A slow member must not hold up local scans. */
     public Handler limitedAcrossMembers(Handler handler) {
-        return call -> clusterScans.answer(handler, call);
+        return call -> clusterScans.run(() -> handler.handle(call));
+    }
+
+    private static ConcurrencyLimit scanLimit() {
+        return new ConcurrencyLimit(SCANS_MAX, SCAN_CALLERS_MAX, MAX_WAIT, Routes::busy);
+    }
+
+    private static RegistryException busy() {
+        return new RegistryException(
+                ErrorCode.OVER_LIMIT, "full scans in progress: " + SCANS_MAX + " (expected: fewer, try again later)");
     }
 
     /** Returns all routes, in the order in which they were added. */

@@ -2,9 +2,8 @@ package io.registry.server.syntax;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.concurrent.ConcurrencyLimit;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckQueue {
     private final LongSupplier nanos;
-    private final Duration waitMax;
-    private final Semaphore admitted;
-    private final Semaphore running = new Semaphore(1, true);
+    private final ConcurrencyLimit limit;
 
     /** {@code callersMax} counts the running check and those that wait. */
     public CheckQueue(LongSupplier nanos, int callersMax, Duration waitMax) {
         this.nanos = nanos;
-        this.waitMax = waitMax;
-        this.admitted = new Semaphore(callersMax);
+        this.limit = new ConcurrencyLimit(1, callersMax, waitMax, CheckQueue::busy);
     }
 
     /**
@@ -33,24 +29,7 @@ public final class CheckQueue {
      * @throws RegistryException {@code OVER_LIMIT} if the queue is full, or the wait or the check takes too long
      */
     public @Nullable SyntaxError check(Syntax syntax, String text) {
-        if (!admitted.tryAcquire()) {
-            throw busy();
-        }
-        try {
-            if (!running.tryAcquire(waitMax.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw busy();
-            }
-            try {
-                return syntax.check(text, nanos);
-            } finally {
-                running.release();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
-        } finally {
-            admitted.release();
-        }
+        return limit.<@Nullable SyntaxError>run(() -> syntax.check(text, nanos));
     }
 
     static RegistryException busy() {

@@ -115,7 +115,7 @@ class ArchitectureTest {
 
     /** The top-level folders, from the lowest layer to the highest. */
     private static final List<List<String>> LAYERS = List.of(
-            List.of("codec", "net", "schema"),
+            List.of("codec", "concurrent", "net", "schema"),
             List.of("core"),
             List.of("audit", "auth", "diagnostics", "metrics", "storage", "syntax"),
             List.of("http", "peer", "raft", "remote"),

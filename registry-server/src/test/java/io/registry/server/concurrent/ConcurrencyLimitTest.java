@@ -1,4 +1,4 @@
-package io.registry.server.http;
+package io.registry.server.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,11 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConcurrencyLimitTest {
 
-    private static final HttpCall CALL =
-            new HttpCall("GET", "/", Params.parse(null, new byte[0]), name -> null, "127.0.0.1");
+    private static final String DONE = "done";
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch go = new CountDownLatch(1);
@@ -33,7 +34,11 @@ class ConcurrencyLimitTest {
         threads.shutdownNow();
     }
 
-    private Response slowly(HttpCall call) {
+    private static RegistryException busy() {
+        return new RegistryException(ErrorCode.OVER_LIMIT, "busy");
+    }
+
+    private String slowly() {
         most.accumulateAndGet(present.incrementAndGet(), Math::max);
         twoAreIn.countDown();
         try {
@@ -42,41 +47,41 @@ class ConcurrencyLimitTest {
             Thread.currentThread().interrupt();
         }
         present.decrementAndGet();
-        return Response.OK;
+        return DONE;
     }
 
     @Test
     void twoAreAnsweredAtATimeAndTheOthersInTheirTurn() throws Exception {
-        ConcurrencyLimit few = new ConcurrencyLimit(Duration.ofSeconds(30));
-        List<Future<Response>> answers = new ArrayList<>();
+        ConcurrencyLimit few = new ConcurrencyLimit(2, 8, Duration.ofSeconds(30), ConcurrencyLimitTest::busy);
+        List<Future<String>> answers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            answers.add(threads.submit(() -> few.answer(this::slowly, CALL)));
+            answers.add(threads.submit(() -> few.run(this::slowly)));
         }
         assertThat(twoAreIn.await(30, TimeUnit.SECONDS)).isTrue();
         go.countDown();
 
-        for (Future<Response> answer : answers) {
-            assertThat(answer.get(30, TimeUnit.SECONDS)).isSameAs(Response.OK);
+        for (Future<String> answer : answers) {
+            assertThat(answer.get(30, TimeUnit.SECONDS)).isSameAs(DONE);
         }
         assertThat(most).hasValue(2);
     }
 
-    @Test
-    void aCallThatGetsNoTurnIsAskedToRetry() throws Exception {
-        ConcurrencyLimit few = new ConcurrencyLimit(Duration.ZERO);
-        List<Future<Response>> answers = List.of(
-                threads.submit(() -> few.answer(this::slowly, CALL)),
-                threads.submit(() -> few.answer(this::slowly, CALL)));
+    @ParameterizedTest
+    @CsvSource({"8, PT0S", "2, PT1H"})
+    void aTimeoutOrAFullQueueRejectsTheCaller(int callersMax, Duration waitMax) throws Exception {
+        ConcurrencyLimit few = new ConcurrencyLimit(2, callersMax, waitMax, ConcurrencyLimitTest::busy);
+        List<Future<String>> answers =
+                List.of(threads.submit(() -> few.run(this::slowly)), threads.submit(() -> few.run(this::slowly)));
         assertThat(twoAreIn.await(30, TimeUnit.SECONDS)).isTrue();
 
-        assertThatThrownBy(() -> few.answer(call -> Response.OK, CALL))
+        assertThatThrownBy(() -> few.run(() -> DONE))
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVER_LIMIT))
-                .hasMessage("full scans in progress: 2 (expected: fewer, try again later)");
+                .hasMessage("busy");
         go.countDown();
-        for (Future<Response> answer : answers) {
+        for (Future<String> answer : answers) {
             answer.get(30, TimeUnit.SECONDS);
         }
-        assertThat(few.answer(call -> Response.OK, CALL)).isSameAs(Response.OK);
+        assertThat(few.run(() -> DONE)).isSameAs(DONE);
     }
 }
