@@ -43,8 +43,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Who may name whom in the server, and where time, threads and chance come from. Every rule is also held against planted
- * offences, and every exception against what it excuses.
+ * Allowed dependencies, and the sources of time, threads and randomness. Every rule must detect a planted violation,
+ * and every exemption must still be needed.
  */
 class ArchitectureTest {
 
@@ -371,14 +371,14 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    void theServerKeeps(ArchRule rule) {
+    void serverObeysRule(ArchRule rule) {
         rule.check(MODULE);
     }
 
     /** A rule that no longer sees anything would pass for ever; so each must object to the planted offences. */
     @ParameterizedTest
     @MethodSource("rules")
-    void theOffendersDoNotKeep(ArchRule rule) {
+    void ruleDetectsPlantedViolation(ArchRule rule) {
         assertThat(OFFENDERS).hasSizeGreaterThan(3);
 
         assertThatThrownBy(() -> rule.check(OFFENDERS))
@@ -387,7 +387,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void whoIsExcusedHasAReason() {
+    void everyExemptionIsStillNeeded() {
         assertReasons(TELL_TIME, time(Set.of()));
         assertReasons(SLEEP, sleep(Set.of()));
         assertReasons(MAKE_THREADS, threads(Set.of()));

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** What is wrong is kept with the time since when, and ends with its cause. */
+/** A problem keeps its start time and ends with its cause. */
 class ProblemWatchTest {
 
     private static final Duration LATER = Duration.ofSeconds(11);
@@ -41,7 +41,7 @@ class ProblemWatchTest {
     }
 
     @Test
-    void whatStaysWrongIsSoSinceItWasSeenFirstAndWhatIsMendedGoes() {
+    void problemKeepsItsStartTimeUntilResolved() {
         wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
         long since = time.wallMillis();
         ProblemWatch watch = watch();
@@ -65,7 +65,7 @@ class ProblemWatchTest {
     }
 
     @Test
-    void theWorstComesFirstWhereverItWasLookedFor() {
+    void problemsOfAllSourcesAreSortedBySeverity() {
         wrong.add(problem(Kind.REFUSED, Severity.NOTICE, "c"));
         wrong.add(problem(Kind.MEMBER_DOWN, Severity.WARNING, "b"));
         wrongAside.add(problem(Kind.CHANGES_REFUSED, Severity.CRITICAL, "a"));
@@ -77,7 +77,7 @@ class ProblemWatchTest {
     }
 
     @Test
-    void aDiskThatHangsIsWrongAndHidesNothing() {
+    void hangingDiskIsReportedBesideOtherProblems() {
         aside = task -> {};
         wrong.add(problem(Kind.CLOCK, Severity.WARNING, "a"));
 
@@ -104,7 +104,7 @@ class ProblemWatchTest {
     }
 
     @Test
-    void ofManySimilarProblemsSomeAreListedAndTheOthersCounted() {
+    void similarProblemsBeyondTheLimitAreOnlyCounted() {
         for (int i = 0; i < 1000; i++) {
             wrong.add(problem(Kind.UNHEALTHY, Severity.NOTICE, "service " + i));
         }
