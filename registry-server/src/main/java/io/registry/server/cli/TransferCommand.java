@@ -38,13 +38,16 @@ public final class TransferCommand {
               --namespaces=ID,...                  only these
               --dry-run                            prints the plan, and writes nothing
               --overwrite [--keep-newer]           replaces what differs [but no entry that the target changed later]
+              --recreate                           also copies what was deleted at the target since an earlier run
+              --known-as=HOST:PORT,...             the addresses that the other side had in earlier runs
               --follow [--interval=SECONDS]        then copies changes of entries, until it is stopped
             Exits with 1 if the target lacks anything, and with 2 if the command could not finish.""";
 
     public static final String REMOTE_PASSWORD = "REGISTRY_REMOTE_PASSWORD";
     private static final List<String> OPTIONS =
-            List.of("--server", "--user", "--remote-user", "--namespaces", "--interval");
-    private static final List<String> FLAGS = List.of("--dry-run", "--overwrite", "--keep-newer", "--follow");
+            List.of("--server", "--user", "--remote-user", "--namespaces", "--interval", "--known-as");
+    private static final List<String> FLAGS =
+            List.of("--dry-run", "--overwrite", "--keep-newer", "--recreate", "--follow");
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
     /** Fits the longest text of Nacos, 10 MB, in JSON. Longer lists are read in pages. */
@@ -111,7 +114,7 @@ public final class TransferCommand {
             throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
                     + " docs/reference/import.md#from-a-database-dump)");
         }
-        Options options = options(arguments, imports ? parts(arguments) : Set.of(Part.ENTRIES));
+        Options options = options(arguments, imports);
         Duration interval = interval(arguments);
         AdminClient admin = AdminClient.of(arguments);
         URI remoteUrl = ServerUrl.parse(remoteOption, named, "--remote-user", REMOTE_PASSWORD);
@@ -143,31 +146,47 @@ public final class TransferCommand {
         return Stream.concat(Stream.of(more), names.stream()).toList();
     }
 
-    private static Options options(Arguments arguments, Set<Part> parts) throws UsageError {
+    private static Options options(Arguments arguments, boolean imports) throws UsageError {
+        Set<Part> parts = imports ? parts(arguments) : Set.of(Part.ENTRIES);
         requireFor(arguments, "--keep-newer", arguments.has("--overwrite"), "--overwrite");
         requireFor(arguments, "--interval", arguments.has("--follow"), "--follow");
         requireFor(arguments, "--follow", !arguments.has("--dry-run"), "a real run, not --dry-run");
+        if (arguments.has("--recreate") && arguments.has("--follow")) {
+            throw new UsageError("--recreate: would undo every deletion (expected: a single run, not --follow)");
+        }
         for (String option : List.of("--follow", "--history", "--keep-newer")) {
             requireFor(arguments, option, parts.contains(Part.ENTRIES), "entries in --only");
         }
         requireFor(arguments, "--namespaces", !parts.equals(Set.of(Part.USERS)), "entries or services in --only");
-        Set<String> namespaces = new TreeSet<>();
-        if (arguments.has("--namespaces")) {
-            for (String id : arguments.option("--namespaces", "").split(",", -1)) {
-                if (!id.strip().matches("[\\w-]+")) {
-                    throw new UsageError("--namespaces: '" + id + "' (expected: ids with commas between them, and"
-                            + " public for the default namespace)");
-                }
-                namespaces.add(id.strip());
-            }
-        }
         return new Options(
+                imports,
                 parts,
-                namespaces,
+                words(
+                        arguments,
+                        "--namespaces",
+                        "[\\w-]+",
+                        "ids with commas between them, and public for the default namespace"),
                 arguments.has("--history"),
                 arguments.has("--dry-run"),
                 arguments.has("--overwrite"),
-                arguments.has("--keep-newer"));
+                arguments.has("--keep-newer"),
+                arguments.has("--recreate"),
+                arguments.has("--follow"),
+                words(arguments, "--known-as", "[\\w.:%\\[\\]-]+", "HOST:PORT, or several with commas between them"));
+    }
+
+    private static Set<String> words(Arguments arguments, String option, String form, String expected)
+            throws UsageError {
+        Set<String> words = new TreeSet<>();
+        if (arguments.has(option)) {
+            for (String word : arguments.option(option, "").split(",", -1)) {
+                if (!word.strip().matches(form)) {
+                    throw new UsageError(option + ": '" + word + "' (expected: " + expected + ")");
+                }
+                words.add(word.strip());
+            }
+        }
+        return words;
     }
 
     private static void requireFor(Arguments arguments, String option, boolean holds, String what) throws UsageError {
@@ -211,7 +230,15 @@ public final class TransferCommand {
         boolean logsIn = arguments.has("--remote-user")
                 || !environment.getOrDefault(REMOTE_PASSWORD, "").isEmpty()
                 || server.needsLogin();
-        return logsIn ? logIn(server, arguments.option("--remote-user", "nacos"), REMOTE_PASSWORD) : server;
+        try {
+            return logsIn ? logIn(server, arguments.option("--remote-user", "nacos"), REMOTE_PASSWORD) : server;
+        } catch (CommandFailure | RemoteException e) {
+            if (server.needsLogin()) {
+                throw e;
+            }
+            print("note: the login at " + server.address() + " failed, but it needs none; going on without one");
+            return server;
+        }
     }
 
     private static RemoteServer connect(String option, URI url) throws CommandFailure, InterruptedException {

@@ -23,16 +23,13 @@ final class NacosAccess {
     private static final String REQUIRED = "required";
     private static final String PROPERTY = "nacos.core.auth.enabled";
     private static final List<String> OF_OPERATORS = List.of("NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE");
+    private static final List<String> PROPERTIES_OF_OPERATORS =
+            List.of("nacos.core.auth.admin.enabled", "nacos.core.auth.console.enabled");
 
     /** From the defaults, examples and chart of Nacos; without padding, which does not change a key. */
     private static final Set<String> PUBLIC_TOKENS = Set.of("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg", "nil");
 
     private static final Set<String> PUBLIC_IDENTITIES = Set.of("security", "2xxx", "nil");
-
-    /** As a line of a file, a system property or an argument: true, or {@code ${VARIABLE:default}}. An indentation in
-     * GBK is decoded as U+FFFD. */
-    private static final Pattern LOGIN_PROPERTY = Pattern.compile("(?im)(?:^[ \\t\ufffd]*|-D|--)"
-            + Pattern.quote(PROPERTY) + "[ \\t=:\"']+(?:true|on|yes|1|\\$\\{(\\w+)(:true)?)");
 
     private final Translation nacos;
     private final Machine machine;
@@ -71,10 +68,9 @@ final class NacosAccess {
             return;
         }
         nacos.take(ENABLE);
-        Optional<String> demand = enabled.orElse(false) ? Optional.of(ENABLE) : loginByProperty();
-        boolean noLogin = demand.isEmpty()
-                && enabled.isPresent()
-                && OF_OPERATORS.stream().noneMatch(name -> flag(name).orElse(false));
+        Optional<String> demand = enabled.orElse(false) ? Optional.of(ENABLE) : loginByProperty(PROPERTY);
+        Optional<String> operators = loginOfOperators();
+        boolean noLogin = demand.isEmpty() && enabled.isPresent() && operators.isEmpty();
         if (nacos.peek(SYSTEM_TYPE).matches("(?i)|nacos")) {
             nacos.take(SYSTEM_TYPE);
         } else if (!noLogin) {
@@ -84,17 +80,24 @@ final class NacosAccess {
             nacos.set(AccessSettings.MODE, REQUIRED, demand.get());
             OF_OPERATORS.forEach(nacos::take);
         } else if (enabled.isPresent()) {
-            withoutLogin("open", ENABLE);
+            withoutLogin("open", ENABLE, operators);
         } else {
-            withoutLogin("report", "the absence of " + ENABLE);
+            withoutLogin("report", "the absence of " + ENABLE, operators);
         }
     }
 
-    /** Clients need no login. Operators do where a variable says so; its default cannot tell 3.x from 2.x. */
-    private void withoutLogin(String mode, String origin) {
+    /** Returns the first variable or property that closes the admin API or the console. */
+    private Optional<String> loginOfOperators() {
+        List<String> properties = PROPERTIES_OF_OPERATORS.stream()
+                .flatMap(name -> loginByProperty(name).stream())
+                .toList();
+        return Stream.concat(OF_OPERATORS.stream().filter(name -> flag(name).orElse(false)), properties.stream())
+                .findFirst();
+    }
+
+    /** Clients need no login. Operators do where a setting says so; its default cannot tell 3.x from 2.x. */
+    private void withoutLogin(String mode, String origin, Optional<String> closed) {
         OF_OPERATORS.forEach(nacos::take);
-        Optional<String> closed =
-                OF_OPERATORS.stream().filter(name -> flag(name).orElse(false)).findFirst();
         if (closed.isPresent()) {
             nacos.set(AccessSettings.CLIENTS, mode, closed.get() + " and " + origin);
             return;
@@ -109,8 +112,8 @@ final class NacosAccess {
     }
 
     /** Nacos's properties are not applied, but a server that they closed must not come up open. */
-    private Optional<String> loginByProperty() {
-        Optional<String> given = nacos.spellings(PROPERTY)
+    private Optional<String> loginByProperty(String property) {
+        Optional<String> given = nacos.spellings(property)
                 .filter(name -> flag(name).orElse(false))
                 .findFirst();
         if (given.isPresent()) {
@@ -118,14 +121,20 @@ final class NacosAccess {
             return given;
         }
         return Stream.concat(
-                        Stream.of("JAVA_OPT", "JAVA_OPT_EXT").filter(name -> demandsLogin(nacos.peek(name))),
-                        NacosVariables.PROPERTY_FILES.stream().filter(file -> demandsLogin(machine.read(file))))
+                        Stream.of("JAVA_OPT", "JAVA_OPT_EXT").filter(name -> demandsLogin(property, nacos.peek(name))),
+                        NacosVariables.PROPERTY_FILES.stream()
+                                .filter(file -> demandsLogin(property, machine.read(file))))
                 .findFirst()
-                .map(source -> PROPERTY + " in " + source);
+                .map(source -> property + " in " + source);
     }
 
-    private boolean demandsLogin(String text) {
-        return LOGIN_PROPERTY
+    /**
+     * As a line of a file, a system property or an argument: true, or {@code ${VARIABLE:default}}. An indentation in GBK
+     * is decoded as U+FFFD.
+     */
+    private boolean demandsLogin(String property, String text) {
+        return Pattern.compile("(?im)(?:^[ \\t\ufffd]*|-D|--)" + Pattern.quote(property)
+                        + "[ \\t=:\"']+(?:true|on|yes|1|\\$\\{(\\w+)(:true)?)")
                 .matcher(text)
                 .results()
                 .anyMatch(

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.within;
 
-import com.sun.net.httpserver.HttpServer;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Json;
@@ -21,18 +21,21 @@ import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,9 @@ import tools.jackson.databind.JsonNode;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TransferTest {
 
+    private static final String MARKS = "v3/admin/core/import/marks";
+    private static final Map<String, String> LASTING = Map.of(
+            "ephemeral", "true", "metadata", "preserved.heart.beat.timeout=900000,preserved.ip.delete.timeout=900000");
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final String NACOS = System.getProperty("tests.nacos", "");
 
@@ -71,7 +77,14 @@ class TransferTest {
     }
 
     private TransferRun importing(String namespace, String options) {
-        return importing("--only=entries,services --namespaces=" + namespace + " " + options);
+        return importing(there.address(), here.address(), namespace, options);
+    }
+
+    private TransferRun importing(String from, String to, String namespace, String options) {
+        return new TransferRun(
+                "import --only=entries,services --from=" + from + " --server=" + to + " --namespaces=" + namespace + " "
+                        + options,
+                there.password());
     }
 
     private TransferRun exporting(String namespace, String options) {
@@ -155,16 +168,7 @@ class TransferTest {
     void anImportedUserLogsInWithTheOldPasswordAndHasTheOldPermissions() throws Exception {
         String user = Unique.name("user");
         String other = Unique.name("user");
-        for (String name : List.of(user, other)) {
-            there.call(there.to("POST", "auth/users", "auth/user")
-                    .with("username", name)
-                    .with("password", "the old one"));
-            Await.until(
-                    "Nacos knows the user",
-                    WAIT,
-                    () -> takes(
-                            there.to("POST", "auth/roles", "auth/role").with(Map.of("role", name, "username", name))));
-        }
+        List.of(user, other).forEach(this::addUserWithRole);
         Map<String, String> permission = Map.of("role", user, "resource", "dev:*:*", "action", "r");
         there.call(there.to("POST", "auth/permissions", "auth/permission").with(permission));
         here.call(Call.of("POST", "v3/auth/user").with("username", other).with("password", "somebody else's"));
@@ -220,7 +224,7 @@ class TransferTest {
             eve   | another | 13 | passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)
             eve   | nacos   | 04 | passwordHash: that of a well-known default
             """)
-    void aHashIsRefusedThatWouldEndangerTheServer(String user, String password, String cost, String reason) {
+    void unsafePasswordHashesAreRefused(String user, String password, String cost, String reason) {
         String hash =
                 String.valueOf(new BCryptPasswordEncoder(4).encode(password)).replace("$04$", "$" + cost + "$");
 
@@ -231,14 +235,14 @@ class TransferTest {
     }
 
     @Test
-    void whatDiffersIsReplacedOnlyWhenTold() {
+    void itemsEditedHereAreReplacedOnlyWithOverwrite() {
         String namespace = there.newNamespace();
         ServiceKey service = new ServiceKey(namespace, Side.GROUP, "db");
         there.call(there.entry("POST", namespace, "a")
                 .with(Map.of("content", " a: 1\r\n", "type", "yaml", "desc", "描述 & more", "appName", "shop"))
                 .with(there.server().speaksV3() ? "configTags" : "config_tags", "x,y"));
         there.call(there.instance("POST", namespace, "db", "127.0.2.1").with("metadata", "{\"k\":\"a=b,c\"}"));
-        awaitInstances(service, 1);
+        awaitInstances(service, all -> all.size() == 1);
 
         assertThat(importing(namespace, "--dry-run").ends(1))
                 .contains("would create namespace " + namespace, "would create entry " + namespace + "/G/a")
@@ -274,13 +278,13 @@ class TransferTest {
     }
 
     /** Nacos shows a write a moment later. */
-    private void awaitInstances(ServiceKey service, int count) {
+    private void awaitInstances(ServiceKey service, Predicate<Map<String, Instance>> expected) {
         Await.until("instances of " + service, WAIT, () -> {
             try {
                 return new Catalog(there.server())
                                 .services(service.namespace()).stream()
                                         .anyMatch(each -> each.key().equals(service))
-                        && there.instances(service).size() == count;
+                        && expected.test(there.instances(service));
             } catch (RemoteException | InterruptedException e) {
                 throw new AssertionError(e);
             }
@@ -291,26 +295,15 @@ class TransferTest {
     void anEphemeralInstanceStaysDisabledWhenItsApplicationMoves() throws Exception {
         String namespace = there.newNamespace();
         ServiceKey service = new ServiceKey(namespace, Side.GROUP, "web");
-        Map<String, String> lasting = Map.of(
-                "ephemeral", "true",
-                "metadata", "preserved.heart.beat.timeout=900000,preserved.ip.delete.timeout=900000");
-        there.call(there.instance("POST", namespace, "web", "127.0.2.2").with(lasting));
-        awaitInstances(service, 1);
-        there.call(there.instance("PUT", namespace, "web", "127.0.2.2")
-                .with(lasting)
-                .with("enabled", false));
+        registerDisabled(service, "127.0.2.2");
         there.call(there.naming("PUT", "cluster", namespace, "web")
                 .with(Map.of("clusterName", "DEFAULT", "checkPort", "81", "useInstancePort4Check", "false"))
                 .with("healthChecker", "{\"type\":\"NONE\"}"));
-        Await.until(
-                "disabled",
-                WAIT,
-                () -> there.instances(service).values().stream().noneMatch(Instance::enabled));
 
         importing(namespace, "").ends(0);
 
         assertThat(here.instances(service)).isEmpty();
-        here.call(here.instance("POST", namespace, "web", "127.0.2.2").with(lasting));
+        here.call(here.instance("POST", namespace, "web", "127.0.2.2").with(LASTING));
         assertThat(here.instances(service).values())
                 .extracting(Instance::enabled)
                 .containsExactly(false);
@@ -439,6 +432,381 @@ class TransferTest {
     }
 
     @Test
+    void aRepeatedImportUpdatesItsCopiesAndKeepsEditsAndDeletionsHere() {
+        String namespace = there.newNamespace();
+        List<String> names = List.of("stale", "edited", "both", "deleted", "gone");
+        names.forEach(name -> there.publish(namespace, name, "first"));
+        importing(namespace, "").ends(0);
+        List.of("stale", "both").forEach(name -> there.publish(namespace, name, "there"));
+        List.of("edited", "both", "own").forEach(name -> here.publish(namespace, name, "here"));
+        here.call(here.entry("DELETE", namespace, "deleted"));
+        there.call(there.entry("DELETE", namespace, "gone"));
+
+        assertThat(importing(namespace, "").ends(1))
+                .contains("/stale: differs in content (changed at the source)", "/deleted: deleted at the target")
+                .contains("/gone: gone at the source", "/own: not known to be a copy")
+                .contains("2 of 5 items that were compared, and keeps 2 that the source lacks");
+        assertThat(names).map(name -> here.text(namespace, name)).containsExactly("there", "here", "here", "", "first");
+
+        importing(namespace, "--overwrite").ends(1);
+        assertThat(names)
+                .map(name -> here.text(namespace, name))
+                .containsExactly("there", "first", "there", "", "first");
+        importing(namespace, "--recreate").ends(0);
+        assertThat(here.text(namespace, "deleted")).isEqualTo("first");
+    }
+
+    @Test
+    void anEntryDeletedOnBothSidesIsNewWhenItReturns() {
+        String namespace = there.newNamespace();
+        List.of("a", "b").forEach(name -> there.publish(namespace, name, "first"));
+        importing(namespace, "").ends(0);
+        List.of(here, there).forEach(side -> side.call(side.entry("DELETE", namespace, "a")));
+        importing(namespace, "").ends(0);
+        there.publish(namespace, "a", "first");
+
+        importing(namespace, "").ends(0);
+
+        assertThat(here.text(namespace, "a")).isEqualTo("first");
+    }
+
+    @Test
+    void followingCopiesEditsFromBeforeItsStart() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "v1");
+        importing(namespace, "").ends(0);
+        there.publish(namespace, "a", "v2");
+        try (TransferRun run = importing(namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+            assertThat(here.text(namespace, "a")).isEqualTo("v2");
+            there.publish(namespace, "a", "v3");
+            run.awaitOutput("/G/a: copied");
+        }
+        there.publish(namespace, "a", "v4");
+        importing(namespace, "").ends(0);
+        assertThat(here.text(namespace, "a")).isEqualTo("v4");
+    }
+
+    @Test
+    void followingRefusesASharpDropAlsoAfterARestart() throws IOException {
+        String namespace = there.newNamespace();
+        List<String> lost = List.of("a", "b", "c");
+        List.of("a", "b", "c", "edited", "later").forEach(name -> there.publish(namespace, name, "first"));
+        Object pause = new Object();
+        try (Stub source = new Stub(exchange -> {
+            synchronized (pause) {
+                Stub.forward(exchange, there, body -> body);
+            }
+        })) {
+            String options = "--follow --interval=1 --overwrite";
+            try (TransferRun run = importing(source.address(), here.address(), namespace, options)) {
+                run.awaitOutput("following changes");
+                synchronized (pause) {
+                    lost.forEach(name -> there.call(there.entry("DELETE", namespace, name)));
+                    there.publish(namespace, "new", "first");
+                }
+                run.awaitOutput("/G/new: copied");
+                assertThat(run.output()).contains("since the source dropped 3 entries there at once");
+            }
+            here.publish(namespace, "edited", "here");
+            try (TransferRun run = importing(source.address(), here.address(), namespace, options)) {
+                run.awaitOutput("following changes");
+                there.call(there.entry("DELETE", namespace, "later"));
+                run.awaitOutput("/G/later: deleted at the source, and so at the target");
+            }
+        }
+        assertThat(lost).map(name -> here.text(namespace, name)).containsOnly("first");
+        assertThat(here.text(namespace, "edited")).isEqualTo("here");
+    }
+
+    @Test
+    void anExportDoesNotReviveAnEntryDeletedThere() {
+        String namespace = there.newNamespace();
+        List.of("deleted", "edited").forEach(name -> there.publish(namespace, name, "first"));
+        importing(namespace, "").ends(0);
+        there.call(there.entry("DELETE", namespace, "deleted"));
+        here.publish(namespace, "edited", "here");
+
+        assertThat(exporting(namespace, "").ends(1)).contains("/edited: differs in content; --overwrite");
+        assertThat(exporting(namespace, "--overwrite --keep-newer").ends(1))
+                .contains("/deleted: deleted at the target; --recreate");
+
+        assertThat(there.text(namespace, "deleted")).isEmpty();
+        assertThat(exporting(namespace, "--recreate").ends(0)).contains("created: entry " + namespace + "/G/deleted");
+    }
+
+    @Test
+    void marksOfAnotherAddressProtectDeletionsButReplaceNothing() throws IOException {
+        String namespace = there.newNamespace();
+        List.of("a", "deleted").forEach(name -> there.publish(namespace, name, "first"));
+        importing(namespace, "").ends(0);
+        there.publish(namespace, "a", "second");
+        here.call(here.entry("DELETE", namespace, "deleted"));
+        try (Stub other = new Stub(exchange -> Stub.forward(exchange, there, body -> body))) {
+            String remedy = "--known-as=" + there.address();
+            assertThat(importing(other.address(), here.address(), namespace, "").ends(1))
+                    .contains(remedy);
+            assertThat(here.text(namespace, "a")).isEqualTo("first");
+            importing(other.address(), here.address(), namespace, remedy).ends(1);
+        }
+        assertThat(here.text(namespace, "a")).isEqualTo("second");
+        assertThat(here.text(namespace, "deleted")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, 404, is too old for them", "PUT, 503, needs feature level 6"})
+    void anImportWorksWithoutStoredMarksAndALaterOneAddsThem(String method, int status, String reason)
+            throws IOException {
+        String namespace = there.newNamespace();
+        List.of("equal", "stale").forEach(name -> there.publish(namespace, name, "first"));
+        try (Stub older = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith(MARKS)
+                    && exchange.getRequestMethod().equals(method)) {
+                RecordedNacos.send(exchange, status, "needs feature level 6");
+            } else {
+                Stub.forward(exchange, here, body -> body);
+            }
+        })) {
+            assertThat(importing(there.address(), older.address(), namespace, "")
+                            .ends(0))
+                    .contains("note: marks are not stored", reason);
+        }
+        there.publish(namespace, "stale", "second");
+        assertThat(importing(namespace, "").ends(1)).contains("no mark tells which side changed it");
+        there.publish(namespace, "equal", "second");
+
+        importing(namespace, "").ends(1);
+
+        assertThat(here.text(namespace, "equal")).isEqualTo("second");
+        assertThat(here.text(namespace, "stale")).isEqualTo("first");
+    }
+
+    @Test
+    void marksKeepTheirFormAndAreAuditedAndCanBeCleared() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "first");
+        here.call(Call.of("DELETE", MARKS));
+        importing(namespace, "--dry-run").ends(1);
+        assertThat(here.call(Call.get(MARKS)).path("pageItems")).isEmpty();
+
+        importing(namespace, "").ends(0);
+
+        assertThat(here.call(Call.get(MARKS)).path("pageItems"))
+                .map(Json::texts)
+                .contains(
+                        Map.of(
+                                "item",
+                                "entry " + namespace + "/G/a",
+                                "remote",
+                                there.address(),
+                                "fingerprint",
+                                "8b04d5e3775d298e78455efc5ca404d5.3666300b19b37d7c8c8ecd7b7b7b404e.063c8813315bc242d2e7825489038d25"));
+        Await.until("audit", WAIT, () -> audit().contains("PUT /" + MARKS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"101, 1, 101 items (expected: at most 100)", "1, 2049, item: 2049 characters"})
+    void oversizedMarksAreRefused(int count, int length, String reason) {
+        List<ImportMark> marks = Collections.nCopies(count, new ImportMark("x".repeat(length), "a:1", "f"));
+
+        assertThatThrownBy(() -> here.call(Call.of("PUT", MARKS).withJson(Map.of("marks", marks))))
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void onlyTheImportsOwnOverrideIsWithdrawnWhenTheSourceEnablesTheInstance() {
+        String namespace = there.newNamespace();
+        ServiceKey service = new ServiceKey(namespace, Side.GROUP, "web");
+        List<String> ips = List.of("127.0.2.1", "127.0.2.2", "127.0.2.3");
+        ips.forEach(ip -> registerDisabled(service, ip));
+        Call override = here.naming("PUT", "override", namespace, "web")
+                .with(Map.of("scope", "address", "port", "8080", "enabled", "false"));
+        here.call(override.with("ip", "127.0.2.2"));
+        importing(namespace, "").ends(0);
+        here.call(override.with("ip", "127.0.2.3").with("weight", 3));
+        ips.forEach(ip -> setEnabled(service, ip, true));
+
+        assertThat(importing(namespace, "--dry-run").ends(1)).contains("would withdraw override of ");
+        assertThat(importing(namespace, "").ends(0))
+                .contains("withdrawn: override of " + namespace + "/G/web 127.0.2.1:8080")
+                .contains("127.0.2.2:8080: enabled at the source, and disabled here");
+
+        ips.forEach(ip -> here.call(here.instance("POST", namespace, "web", ip).with(LASTING)));
+        assertThat(here.instances(service).values())
+                .filteredOn(Instance::enabled)
+                .extracting(Instance::ip)
+                .containsExactly("127.0.2.1");
+    }
+
+    @Test
+    void aDrainAtTheSourceDoesNotDisableTheMovedInstance() throws IOException {
+        String namespace = there.newNamespace();
+        ServiceKey service = new ServiceKey(namespace, Side.GROUP, "web");
+        registerDisabled(service, "127.0.2.1");
+        here.call(here.instance("POST", namespace, "web", "127.0.2.1").with(LASTING));
+
+        assertThat(importing(namespace, "").ends(1)).contains("also registered at the target");
+        try (Stub mirrored = new Stub(exchange ->
+                Stub.forward(exchange, there, body -> body.replace("\"instanceId\":\"", "\"instanceId\":\"mirror:")))) {
+            importing(mirrored.address(), here.address(), namespace, "--overwrite")
+                    .ends(0);
+        }
+
+        assertThat(here.instances(service).values())
+                .extracting(Instance::enabled)
+                .containsExactly(true);
+    }
+
+    private void registerDisabled(ServiceKey service, String ip) {
+        there.call(
+                there.instance("POST", service.namespace(), service.name(), ip).with(LASTING));
+        awaitInstances(service, all -> all.containsKey(ip));
+        setEnabled(service, ip, false);
+    }
+
+    private void setEnabled(ServiceKey service, String ip, boolean enabled) {
+        there.call(there.instance("PUT", service.namespace(), service.name(), ip)
+                .with(LASTING)
+                .with("enabled", enabled));
+        awaitInstances(service, all -> Objects.requireNonNull(all.get(ip)).enabled() == enabled);
+    }
+
+    @Test
+    void servicesAndInstancesOnlyAtTheTargetAreNamedAndDeletedOnesStayDeleted() {
+        String namespace = there.newNamespace();
+        ServiceKey service = new ServiceKey(namespace, Side.GROUP, "db");
+        List.of("127.0.2.1", "127.0.2.2", "127.0.2.3")
+                .forEach(ip -> there.call(there.instance("POST", namespace, "db", ip)));
+        awaitInstances(service, all -> all.size() == 3);
+        importing(namespace, "").ends(0);
+        there.call(there.instance("POST", namespace, "db", "127.0.2.1").with("weight", 4));
+        there.call(there.instance("DELETE", namespace, "db", "127.0.2.2"));
+        awaitInstances(service, all -> all.size() == 2);
+        here.call(here.instance("DELETE", namespace, "db", "127.0.2.3"));
+        String own = here.newNamespace();
+        here.call(here.instance("POST", own, "cache", "127.0.2.4"));
+        here.call(here.naming("PUT", "cluster", own, "cache")
+                .with(Map.of("clusterName", "east", "checkPort", "81", "useInstancePort4Check", "false"))
+                .with("healthChecker", "{\"type\":\"NONE\"}"));
+
+        assertThat(importing(namespace + "," + own, "").ends(1))
+                .contains("127.0.2.2:8080: gone at the source", "127.0.2.3:8080: deleted at the target")
+                .contains(Stream.of("namespace ", "service ", "cluster ", "instance ")
+                        .map(kind -> "only at the target: " + kind + own)
+                        .toList());
+
+        assertThat(here.instances(service).values())
+                .extracting(Instance::ip, Instance::weight)
+                .containsExactlyInAnyOrder(tuple("127.0.2.1", 4.0), tuple("127.0.2.2", 1.0));
+    }
+
+    @Test
+    void aPermissionRevokedHereStaysRevokedAndAccountsDeletedThereAreNamed() {
+        String kept = Unique.name("user");
+        String gone = Unique.name("user");
+        Map<String, String> read = Map.of("resource", "prod:*:*", "action", "r");
+        for (String name : List.of(kept, gone)) {
+            addUserWithRole(name);
+            Await.until(
+                    "Nacos knows the role",
+                    WAIT,
+                    () -> takes(there.to("POST", "auth/permissions", "auth/permission")
+                            .with(read)
+                            .with("role", name)));
+        }
+        importing("--only=users").ends(0);
+        here.call(Call.of("DELETE", "v3/auth/permission").with(read).with("role", kept));
+        there.call(there.to("DELETE", "auth/permissions", "auth/permission")
+                .with(read)
+                .with("role", gone));
+        there.call(there.to("DELETE", "auth/roles", "auth/role").with(Map.of("role", gone, "username", gone)));
+        there.call(there.to("DELETE", "auth/users", "auth/user").with("username", gone));
+
+        assertThat(importing("--only=users --overwrite").ends(1))
+                .contains("not taken: permission r on prod:*:* of " + kept + ": deleted at the target")
+                .contains(Stream.of("user ", "role " + gone + " of ", "permission r on prod:*:* of ")
+                        .map(item -> "only at the target: " + item + gone + ": gone at the source")
+                        .toList());
+
+        assertThat(here.call(Call.get("v3/auth/permission").with(read).with("role", kept))
+                        .asBoolean())
+                .isFalse();
+        assertThat(here.call(Call.get(MARKS).with("pageSize", 500)).toString()).doesNotContain("$2a$");
+        importing("--only=users --recreate").ends(0);
+    }
+
+    private void addUserWithRole(String name) {
+        there.call(there.to("POST", "auth/users", "auth/user")
+                .with("username", name)
+                .with("password", "the old one"));
+        Await.until(
+                "Nacos knows the user",
+                WAIT,
+                () -> takes(there.to("POST", "auth/roles", "auth/role").with(Map.of("role", name, "username", name))));
+    }
+
+    /** A Nacos 2 without users, whose lists are empty unless a key of {@code answers} is in the URL. */
+    private static Stub openNacos(Map<String, String> answers) throws IOException {
+        return new Stub(exchange -> {
+            String url = exchange.getRequestURI().toString();
+            String usual = url.endsWith("/namespaces") ? "[]" : "{\"version\":\"2.5.1\",\"totalCount\":0}";
+            RecordedNacos.send(
+                    exchange,
+                    url.contains("/v3/") ? 404 : url.endsWith("/login") ? 403 : 200,
+                    answers.keySet().stream()
+                            .filter(url::contains)
+                            .findFirst()
+                            .map(answers::get)
+                            .orElse(usual));
+        });
+    }
+
+    @Test
+    void aPasswordForANacosWithoutLoginIsNotedAndNotNeeded() throws IOException {
+        try (Stub nacos = openNacos(Map.of())) {
+            assertThat(importing(nacos.address(), here.address(), "empty", "").ends(0))
+                    .contains("failed, but it needs none");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"public:*:*, more", "p*:*:*, more", "dev:(A|B):*, less", "*:*:config/a.yaml, the same", ":*:*, the same"
+    })
+    void aPermissionWithAnotherMeaningHereIsNoted(String resource, String grants) throws IOException {
+        String list = "{\"totalCount\":1,\"pageItems\":[{\"role\":\"x\",\"action\":\"r\",\"resource\":\"" + resource
+                + "\"}]}";
+        try (Stub nacos = openNacos(Map.of("/permissions", list))) {
+            String output = new TransferRun(
+                            "import --only=users --dry-run --from=" + nacos.address() + " --server=" + here.address(),
+                            "")
+                    .ends(1);
+
+            assertThat(output.contains("grants more here")).isEqualTo(grants.equals("more"));
+            assertThat(output.contains("grants less here")).isEqualTo(grants.equals("less"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void followingFindsUncreatedNamespacesAndNewBetaReleases() throws IOException {
+        Map<String, String> answers = new ConcurrentHashMap<>();
+        String entry = "{\"tenant\":\"uncreated\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"text\"}";
+        String list = "{\"totalCount\":1,\"pageItems\":[" + entry + "]}";
+        try (Stub nacos = openNacos(answers);
+                TransferRun run = new TransferRun(
+                        "import --only=entries --follow --interval=1 --from=" + nacos.address() + " --server="
+                                + here.address(),
+                        "")) {
+            run.awaitOutput("following changes");
+            answers.putAll(Map.of("show=all", entry, "beta=true", entry, "tenant=uncreated&search", list));
+            answers.put("search=blur", list);
+
+            run.awaitOutput("beta release of uncreated/G/a: ");
+        }
+        assertThat(here.text("uncreated", "a")).isEqualTo("text");
+    }
+
+    @Test
     void entriesChangedHereGoBack() {
         String namespace = there.newNamespace();
         List.of("edited", "later", "deleted").forEach(name -> there.publish(namespace, name, "first"));
@@ -455,7 +823,9 @@ class TransferTest {
 
         assertThat(exporting(namespace, "--overwrite --keep-newer").ends(1))
                 .contains("/G/later: differs in content, and the target changed it later")
-                .contains("that only the target has, and keeps: G/deleted")
+                .contains(
+                        "only at the target: entry " + namespace + "/G/deleted: gone at the source",
+                        "created: entry " + namespace + "/G/new")
                 .contains("the target has 3 of 4 items");
 
         assertThat(List.of("edited", "new", "later", "deleted"))
@@ -476,6 +846,8 @@ class TransferTest {
             import --from=a:1 --follow --dry-run     | --follow: has no effect
             import --from=a:1 --keep-newer           | --keep-newer: has no effect (expected: only with --overwrite)
             import --from=a:1 --follow --interval=0  | --interval: 0 (expected: seconds from 1 to 3600)
+            import --from=a:1 --follow --recreate    | --recreate: would undo every deletion
+            import --from=a:1 --known-as=http://b    | --known-as: 'http://b' (expected: HOST:PORT
             export --to=a:1 --history                | --history: unknown option
             """)
     void aUsageErrorGivesItsReason(String line, String reason) {
@@ -501,16 +873,10 @@ class TransferTest {
 
     @Test
     void namesFromTheSourceCannotSteerTheTerminal() throws IOException {
-        HttpServer stub = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        stub.createContext("/", exchange -> RecordedNacos.send(exchange, 200, """
-                {"version":"3.0.3","totalCount":1,"pageItems":[{"username":"a\\u001b[2J\\nb","password":"x"}]}"""));
-        stub.start();
-        try {
-            String line = "import --only=users --from=127.0.0.1:"
-                    + stub.getAddress().getPort() + " --server=" + here.address();
+        try (Stub stub = new Stub(exchange -> RecordedNacos.send(exchange, 200, """
+                {"version":"3.0.3","totalCount":1,"pageItems":[{"username":"a\\u001b[2J\\nb","password":"x"}]}"""))) {
+            String line = "import --only=users --from=" + stub.address() + " --server=" + here.address();
             assertThat(new TransferRun(line, "").ends(1)).contains("not taken: user a?[2J?b: ");
-        } finally {
-            stub.stop(0);
         }
     }
 

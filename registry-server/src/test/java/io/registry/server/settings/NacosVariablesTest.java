@@ -408,4 +408,21 @@ class NacosVariablesTest {
             throw new UncheckedIOException(e);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nacos.core.auth.admin.enabled=true, A=b, REQUIRED",
+        "nacos.core.auth.console.enabled=${UNSET:true}, A=b, REQUIRED",
+        "a=b, JAVA_OPT=-Dnacos.core.auth.admin.enabled=true, REQUIRED",
+        "a=b, NACOS_CORE_AUTH_CONSOLE_ENABLED=true, REQUIRED",
+        "nacos.core.auth.admin.enabled=false, A=b, OPEN"
+    })
+    void adminAndConsolePropertiesRequireTheLoginOfOperators(String line, String variable, Login expected) {
+        write("/home/nacos/conf/application.properties", line + "\n");
+
+        Start start = start("NACOS_AUTH_ENABLE=false;" + variable);
+
+        assertThat(start.login()).isEqualTo(Login.OPEN);
+        assertThat(start.properties().access().config().operators()).isEqualTo(expected);
+    }
 }

@@ -69,6 +69,7 @@ public final class MaintenanceFeature implements Feature {
         new NamespaceRoutes(node.operators().namespaces()).addTo(routes);
         new VisibleNamespaces(node.operators().namespaces(), node.policy()).addTo(routes);
         new LogRoutes(setLogLevel).addTo(routes);
+        new ImportMarkRoutes(node.log(), node.core().local().store()).addTo(routes);
         backups.addTo(routes);
     }
 

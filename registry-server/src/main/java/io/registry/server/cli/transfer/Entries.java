@@ -6,27 +6,31 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Copies configuration entries. It holds their names, but the texts of only those that it works on.
  *
- * @param agreed the mark that each entry had when it was last equal on both sides
+ * @param seen by namespace, the entries that this command has seen at the source; it deletes no others at the target
  */
-record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey, String> agreed) {
+record Entries(EntryApi source, EntryApi target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
+    static final String BETA = "here all clients get the plain text; publish or stop the beta at the source";
 
-    /** How many of a namespace's entries that only the target has are named. */
-    private static final int NAMED_MAX = 20;
+    private static final int SHARP_DROP_MIN = 3;
 
-    Entries(EntryApi source, EntryApi target, Options options) {
-        this(source, target, options, new ConcurrentHashMap<>());
+    Entries(EntryApi source, EntryApi target, Options options, Marks marks) {
+        this(source, target, options, marks, new ConcurrentHashMap<>());
     }
 
     private record Pair(Listed theirs, @Nullable Listed ours) {}
@@ -57,17 +61,37 @@ record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey,
                         "the default namespace has one of the same name, and here the two are one namespace");
             }
         }
-        List<String> others = ours.keySet().stream()
+        ours.keySet().stream()
                 .filter(key -> !pairs.containsKey(key))
-                .sorted()
-                .map(key -> key.group() + "/" + key.dataId())
-                .toList();
-        if (!others.isEmpty() && !pass.writes()) {
-            pass.note("entries in " + namespace + " that only the target has, and keeps: "
-                    + String.join(", ", others.subList(0, Math.min(NAMED_MAX, others.size())))
-                    + (others.size() > NAMED_MAX ? " and " + (others.size() - NAMED_MAX) + " more" : ""));
+                .forEach(key -> pass.onlyAtTarget(EntryApi.item(key)));
+        seenIn(namespace).addAll(pairs.keySet());
+        if (pass.writes()) {
+            forgetAbsent(namespace, pairs.keySet(), ours.keySet());
         }
         return List.copyOf(pairs.values());
+    }
+
+    Set<ConfigKey> seenIn(String namespace) {
+        return seen.computeIfAbsent(namespace, any -> new HashSet<>());
+    }
+
+    /** Returns whether so many of a namespace's entries are gone that the source may have lost its data. */
+    static boolean isSharpDrop(Collection<ConfigKey> before, Set<ConfigKey> now) {
+        long lost = before.stream().filter(key -> !now.contains(key)).count();
+        return now.isEmpty() || lost > 0 && lost == before.size() || lost >= SHARP_DROP_MIN && 2 * lost > before.size();
+    }
+
+    /** Forgets the marks of entries that neither side has, unless the source may yet get its data back. */
+    void forgetAbsent(String namespace, Set<ConfigKey> theirs, Set<ConfigKey> ours) {
+        List<ConfigKey> copies = ours.stream()
+                .filter(key -> !marks.of(EntryApi.item(key)).isEmpty())
+                .toList();
+        if (!isSharpDrop(copies, theirs)) {
+            Set<Item> existing = Stream.concat(theirs.stream(), ours.stream())
+                    .map(EntryApi::item)
+                    .collect(Collectors.toSet());
+            marks.retain(Item.Kind.ENTRY, namespace + "/", existing::contains);
+        }
     }
 
     private void settle(Pass pass, Item item, Pair pair) throws IOException, InterruptedException {
@@ -79,12 +103,7 @@ record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey,
         }
         Listed place = pair.ours() == null ? target.place(key) : pair.ours();
         Entry present = pair.ours() == null ? null : target.read(place);
-        boolean equal = present != null && present.fields().equals(wanted.fields());
-        if (present != null && !equal && keepsNewer(wanted, present)) {
-            pass.leave(item, Pass.differences(wanted.fields(), present.fields()) + ", and the target changed it later");
-            return;
-        }
-        boolean has = pass.settle(item, wanted.fields(), present == null ? null : present.fields(), () -> {
+        pass.settle(item, EntryApi.values(wanted), EntryApi.values(present), () -> {
             if (options.history() && present == null) {
                 new History(source, target).create(pass, pair.theirs(), wanted);
             } else {
@@ -94,19 +113,12 @@ record Entries(EntryApi source, EntryApi target, Options options, Map<ConfigKey,
         if (options.history() && present != null && (pass.writes() || options.dryRun())) {
             pass.note("entries that the target had already keep the history that they have there");
         }
-        if (equal || has && pass.writes()) {
-            agreed.put(key, wanted.mark());
-        }
-    }
-
-    boolean keepsNewer(Entry wanted, Entry present) {
-        return options.keepNewer() && present.modifiedMillis() > wanted.modifiedMillis();
     }
 
     private void reportBeta(Pass pass, Item beta, Listed entry) throws IOException, InterruptedException {
         pass.attempt(beta, () -> {
             if (source.hasBeta(entry)) {
-                pass.leave(beta, "here all clients get the plain text; publish or stop the beta at the source");
+                pass.leave(beta, BETA);
             }
         });
     }

@@ -3,6 +3,7 @@ package io.registry.server.cli.transfer;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.EntryLists;
 import io.registry.server.remote.Json;
@@ -30,17 +31,12 @@ record EntryApi(RemoteServer server) {
      * A row of a list.
      *
      * @param tenant the namespace as this server spells it
-     * @param mark see {@link Entry#mark}
+     * @param outline the start of its fingerprint, which covers all that a list shows; empty for an absent entry
      */
-    record Listed(ConfigKey key, String tenant, String mark) {}
+    record Listed(ConfigKey key, String tenant, String outline) {}
 
     /** @param fields the parameters of a publication, as this project would store them */
     record Entry(Map<String, String> fields, String md5, long modifiedMillis) {
-
-        /** Returns what a list shows of the content: all but the description and the tags. */
-        String mark() {
-            return EntryApi.mark(ConfigOperator.md5(fields.getOrDefault("content", "")), fields);
-        }
 
         @Override
         public String toString() {
@@ -49,7 +45,7 @@ record EntryApi(RemoteServer server) {
     }
 
     static Item item(ConfigKey key) {
-        return new Item(Item.Kind.ENTRY, key.namespace() + "/" + key.group() + "/" + key.dataId());
+        return new Item(Item.Kind.ENTRY, ImportMark.name(key));
     }
 
     /** See {@link EntryLists#list}. */
@@ -59,13 +55,10 @@ record EntryApi(RemoteServer server) {
                         .map(row -> new Listed(
                                 row.key(),
                                 row.tenant(),
-                                mark(
+                                outline(
                                         row.md5(),
-                                        Map.of(
-                                                "type",
-                                                type(row.type()),
-                                                "appName",
-                                                row.application().strip()))))
+                                        type(row.type()),
+                                        row.application().strip())))
                         .toList();
     }
 
@@ -80,8 +73,20 @@ record EntryApi(RemoteServer server) {
         return Objects.requireNonNullElse(ConfigOperator.type(stated), ConfigEdit.PLAIN_TEXT);
     }
 
-    private static String mark(String md5, Map<String, String> fields) {
-        return md5 + " " + fields.get("type") + " " + fields.get("appName");
+    private static String outline(String md5, String type, String application) {
+        return md5 + "." + Values.digest(Map.of("type", type, "appName", application)) + ".";
+    }
+
+    static Values values(@Nullable Entry entry) {
+        if (entry == null) {
+            return Values.ABSENT;
+        }
+        Map<String, String> fields = entry.fields();
+        String outline = outline(
+                ConfigOperator.md5(fields.getOrDefault("content", "")),
+                fields.getOrDefault("type", ""),
+                fields.getOrDefault("appName", ""));
+        return new Values(fields, outline + Values.digest(fields), entry.modifiedMillis());
     }
 
     /** Returns the row under which a key would be listed. */

@@ -4,37 +4,53 @@ import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.remote.RemoteException;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the changes of the source's entries, and says once what it does about each. It tells which side has changed an
- * entry by the mark that it had when both were last equal.
+ * Copies the changes of the source's entries, and says once what it does about each.
  *
  * <p><b>Threading</b>: one thread.
  */
 final class Follower {
 
+    /** Every so many rounds it looks for namespaces that were never created, and for beta releases. */
+    private static final int ROUNDS_PER_SEARCH = 5;
+
+    /** No list shows beta releases, so each entry costs a call. */
+    private static final int BETA_CHECKS_PER_ROUND = 50;
+
     private final Namespaces namespaces;
     private final Entries entries;
     private final Options options;
+    private final Marks marks;
     private final Consumer<String> log;
 
-    /** The marks of both sides when an entry that still differs was last dealt with. */
+    /** The outlines of both sides when an entry that still differs was last dealt with. */
     private final Map<ConfigKey, String> handled = new HashMap<>();
 
     /** The last failure of whatever is failing, so that a repetition is not shown. */
     private final Map<String, String> failures = new HashMap<>();
 
-    Follower(Namespaces namespaces, Entries entries, Options options, Consumer<String> log) {
+    private final Queue<Listed> betaChecks = new ArrayDeque<>();
+    private final Set<ConfigKey> betas = new HashSet<>();
+    private List<String> notes;
+    private long rounds;
+
+    Follower(Namespaces namespaces, Entries entries, Consumer<String> log) {
         this.namespaces = namespaces;
         this.entries = entries;
-        this.options = options;
+        this.options = entries.options();
+        this.marks = entries.marks();
+        this.notes = marks.notes();
         this.log = log;
     }
 
@@ -43,18 +59,28 @@ final class Follower {
     }
 
     void round() throws InterruptedException {
+        boolean searches = ++rounds % ROUNDS_PER_SEARCH == 0;
+        boolean queuesBetas = searches && betaChecks.isEmpty();
         try {
             attempt("new namespaces", namespaces::findNew);
+            if (searches) {
+                attempt("namespaces that were never created", namespaces::findUnlisted);
+            }
             for (String namespace : namespaces.pending()) {
                 attempt("namespace " + namespace, () -> namespaces.create(namespace));
             }
             for (String namespace : namespaces.ids()) {
-                attempt("entries in " + namespace, () -> follow(namespace));
+                attempt("entries in " + namespace, () -> follow(namespace, queuesBetas));
             }
+            checkBetas();
             succeeded("following");
         } catch (RemoteException e) {
             failed("following", e);
         }
+        marks.save();
+        List<String> before = notes;
+        notes = marks.notes();
+        notes.stream().filter(note -> !before.contains(note)).forEach(log);
     }
 
     /** Only an outage ends the round. */
@@ -83,99 +109,112 @@ final class Follower {
         }
     }
 
-    private void follow(String namespace) throws RemoteException, InterruptedException {
-        Map<ConfigKey, Listed> theirs = entries.source().index(namespace);
-        Map<ConfigKey, Listed> ours = entries.target().index(namespace);
-        Set<ConfigKey> keys = new TreeSet<>(theirs.keySet());
-        entries.agreed().keySet().stream()
-                .filter(key -> key.namespace().equals(namespace))
-                .forEach(keys::add);
-        for (ConfigKey key : keys) {
-            Listed from = theirs.getOrDefault(key, entries.source().place(key));
-            Listed to = ours.getOrDefault(key, entries.target().place(key));
-            if (from.mark().equals(to.mark())) {
-                agree(key, from.mark());
-            } else if (!marks(from, to).equals(handled.get(key))) {
-                String name = EntryApi.item(key).toString();
-                attempt(name, () -> {
-                    handled.remove(key);
-                    String said = reconcile(from, to, theirs.isEmpty());
-                    if (!said.isEmpty()) {
-                        log.accept(name + ": " + said);
-                    }
-                });
-            }
+    private void checkBetas() throws RemoteException, InterruptedException {
+        for (int i = 0; i < BETA_CHECKS_PER_ROUND && !betaChecks.isEmpty(); i++) {
+            Listed entry = betaChecks.remove();
+            String name = new Item(Item.Kind.BETA, EntryApi.item(entry.key()).name()).toString();
+            attempt(name, () -> {
+                if (!entries.source().hasBeta(entry)) {
+                    betas.remove(entry.key());
+                } else if (betas.add(entry.key())) {
+                    log.accept(name + ": " + Entries.BETA);
+                }
+            });
         }
     }
 
-    /** An absent entry has the empty mark. */
-    private void agree(ConfigKey key, String mark) {
-        handled.remove(key);
-        entries.agreed().compute(key, (same, before) -> mark.isEmpty() ? null : mark);
+    private void follow(String namespace, boolean queuesBetas) throws RemoteException, InterruptedException {
+        Map<ConfigKey, Listed> theirs = entries.source().index(namespace);
+        Map<ConfigKey, Listed> ours = entries.target().index(namespace);
+        if (queuesBetas) {
+            betaChecks.addAll(theirs.values());
+        }
+        Set<ConfigKey> seen = entries.seenIn(namespace);
+        boolean dropped = Entries.isSharpDrop(seen, theirs.keySet());
+        seen.addAll(theirs.keySet());
+        Set<ConfigKey> keys = new TreeSet<>(seen);
+        if (dropped) {
+            seen.retainAll(theirs.keySet());
+        }
+        String doubt = !dropped
+                ? ""
+                : theirs.isEmpty()
+                        ? "has no entry left there"
+                        : "dropped " + (keys.size() - seen.size()) + " entries there at once";
+        for (ConfigKey key : keys) {
+            Item item = EntryApi.item(key);
+            Listed from = theirs.getOrDefault(key, entries.source().place(key));
+            Listed to = ours.getOrDefault(key, entries.target().place(key));
+            attempt(item.toString(), () -> {
+                if (from.outline().equals(to.outline()) && marks.of(item).startsWith(from.outline())) {
+                    handled.remove(key);
+                } else if (!outlines(from, to).equals(handled.get(key))) {
+                    handled.remove(key);
+                    String said = reconcile(item, from, to, doubt);
+                    if (!said.isEmpty()) {
+                        marks.save();
+                        log.accept(item + ": " + said);
+                    }
+                }
+                if (!theirs.containsKey(key)) {
+                    seen.remove(key);
+                    handled.remove(key);
+                }
+            });
+        }
+        entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
     }
 
-    /** Leaves an entry alone until a list shows another change. */
-    private String keep(Listed from, Listed to, String reason) {
-        handled.put(from.key(), marks(from, to));
-        return reason;
-    }
-
-    private static String marks(Listed from, Listed to) {
-        return from.mark() + "\n" + to.mark();
+    private static String outlines(Listed from, Listed to) {
+        return from.outline() + " " + to.outline();
     }
 
     /**
      * Reads both sides again, because a list may be incomplete or outdated. Returns what is to be said.
      *
-     * @param emptied whether the source lists no entry in the namespace, as after a start without its data
+     * @param doubt why the source may have lost its data, or empty
      */
-    private String reconcile(Listed from, Listed to, boolean emptied) throws RemoteException, InterruptedException {
+    private String reconcile(Item item, Listed from, Listed to, String doubt)
+            throws RemoteException, InterruptedException {
         Entry wanted = entries.source().read(from);
-        if (wanted == null && !from.mark().isEmpty()) {
+        if (wanted == null && !from.outline().isEmpty()) {
             // The 404 may be a proxy's. The next list shows whether it was deleted.
             throw RemoteException.unusable(Entries.NOT_RETURNED);
         }
         Entry present = entries.target().read(to);
-        String agreed = Objects.requireNonNullElse(entries.agreed().get(from.key()), "");
-        if (mark(wanted).equals(mark(present))) {
-            agree(from.key(), mark(wanted));
+        Values theirs = EntryApi.values(wanted);
+        Values ours = EntryApi.values(present);
+        Change change = marks.change(item, theirs, ours);
+        if (change == Change.NONE) {
+            marks.set(item, theirs);
             return "";
         }
-        if (mark(wanted).equals(agreed)) {
-            return keep(
-                    from,
-                    to,
-                    (present == null ? "deleted" : "edited") + " at the target; it stays so, and the sides differ");
-        }
-        boolean untouched = mark(present).equals(agreed);
         if (wanted == null) {
             String stays = "deleted at the source; it stays at the target, ";
             if (!options.overwrite()) {
-                return keep(from, to, stays + "since only --overwrite deletes");
+                return stays + "since only --overwrite deletes";
             }
-            if (!untouched) {
-                return keep(from, to, stays + "where it was edited");
+            if (change != Change.DELETED_AT_SOURCE) {
+                return stays + "where it was edited";
             }
-            if (emptied) {
-                return keep(from, to, stays + "since the source has no entry left there and may have lost its data");
+            if (!doubt.isEmpty()) {
+                return stays + "since the source " + doubt + " and may have lost its data";
             }
             entries.target().delete(to, Objects.requireNonNull(present));
-            agree(from.key(), "");
+            marks.set(item, Values.ABSENT);
             return "deleted at the source, and so at the target";
         }
-        if (!untouched && (!options.overwrite() || present != null && entries.keepsNewer(wanted, present))) {
-            return keep(
-                    from,
-                    to,
-                    "changed on both sides; the target's stays"
-                            + (options.overwrite() ? ", since it is newer" : ", since only --overwrite replaces it"));
+        if (change.isCopied(item, options, ours.isNewerThan(theirs))) {
+            entries.target().write(to, wanted, present);
+            marks.set(item, theirs);
+            return change == Change.NEW || change == Change.AT_SOURCE
+                    ? "copied"
+                    : change.text + "; the target's is replaced";
         }
-        entries.target().write(to, wanted, present);
-        agree(from.key(), wanted.mark());
-        return untouched ? "copied" : "changed on both sides; the target's is replaced";
-    }
-
-    private static String mark(@Nullable Entry entry) {
-        return entry == null ? "" : entry.mark();
+        handled.put(from.key(), outlines(from, to));
+        return change == Change.AT_TARGET || present == null
+                ? change.text + "; it stays so, and the sides differ"
+                : change.text + "; the target's stays, since "
+                        + (options.overwrite() ? "it is newer" : "only --overwrite replaces it");
     }
 }

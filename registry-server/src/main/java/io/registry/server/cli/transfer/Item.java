@@ -1,8 +1,9 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.server.core.persistent.ImportMark;
 import java.util.Comparator;
 
-/** One thing that is compared and copied as a whole. */
+/** One thing that is compared and copied as a whole. Its text is the stored key of its mark, and must not change. */
 record Item(Kind kind, String name) implements Comparable<Item> {
 
     private static final Comparator<Item> ORDER =
@@ -10,12 +11,12 @@ record Item(Kind kind, String name) implements Comparable<Item> {
 
     enum Kind {
         NAMESPACE("namespace", "namespaces"),
-        ENTRY("entry", "entries"),
+        ENTRY(ImportMark.ENTRY, "entries"),
         BETA("beta release of", "beta releases"),
         SERVICE("service", "services"),
         CLUSTER("cluster", "cluster settings"),
-        INSTANCE("instance", "persistent instances"),
-        DISABLED("override of", "disabled instances"),
+        INSTANCE(ImportMark.INSTANCE, "persistent instances"),
+        DISABLED(ImportMark.OVERRIDE, "disabled instances"),
         USER("user", "users"),
         ROLE("role", "roles"),
         PERMISSION("permission", "permissions"),

@@ -26,16 +26,19 @@ final class Namespaces {
     private final RemoteServer source;
     private final RemoteServer target;
     private final Options options;
+    private final Marks marks;
 
-    /** Those that the source is known to have. */
+    /** Those that either side is known to have. */
     private final Set<String> ids = new TreeSet<>();
 
+    private final Set<String> listedAtSource = new TreeSet<>();
     private final Map<String, Namespace> pending = new TreeMap<>();
 
-    Namespaces(RemoteServer source, RemoteServer target, Options options) {
+    Namespaces(RemoteServer source, RemoteServer target, Options options, Marks marks) {
         this.source = source;
         this.target = target;
         this.options = options;
+        this.marks = marks;
         ids.addAll(options.namespaces().isEmpty() ? Set.of(ServiceKey.DEFAULT_NAMESPACE) : options.namespaces());
     }
 
@@ -45,17 +48,24 @@ final class Namespaces {
             Map<String, Namespace> theirs = listed(source);
             Map<String, Namespace> ours = listed(target);
             ids.addAll(theirs.keySet());
+            ids.addAll(ours.keySet());
+            listedAtSource.addAll(theirs.keySet());
             for (Namespace namespace : theirs.values()) {
                 Item item = new Item(Item.Kind.NAMESPACE, namespace.id());
                 pass.attempt(item, () -> settle(pass, item, namespace, ours));
             }
+            for (String id : ours.keySet()) {
+                if (!(theirs.containsKey(id) && isCreated(source, id)) && isCreated(target, id)) {
+                    pass.onlyAtTarget(new Item(Item.Kind.NAMESPACE, id));
+                }
+            }
+            pass.forgetAbsent(
+                    Item.Kind.NAMESPACE, "", id -> options.namespaces().isEmpty() || ids.contains(id));
             options.namespaces().stream()
                     .filter(id -> !theirs.containsKey(id) && !id.equals(ServiceKey.DEFAULT_NAMESPACE))
                     .forEach(id -> pass.note("the source does not list the namespace " + id + "; check its spelling"));
         });
-        if (options.namespaces().isEmpty() && source.product() != Product.REGISTRY) {
-            pass.attempt(new Item(Item.Kind.LIST, "namespaces that were never created"), this::findUnlisted);
-        }
+        pass.attempt(new Item(Item.Kind.LIST, "namespaces that were never created"), this::findUnlisted);
         return ids;
     }
 
@@ -73,7 +83,11 @@ final class Namespaces {
         }
     }
 
-    private void findUnlisted() throws RemoteException, InterruptedException {
+    /** Adds those that Nacos uses although they were never created. */
+    void findUnlisted() throws RemoteException, InterruptedException {
+        if (!options.namespaces().isEmpty() || source.product() == Product.REGISTRY) {
+            return;
+        }
         if (options.parts().contains(Options.Part.SERVICES)) {
             ids.addAll(new Catalog(source).namespacesWithServices());
         }
@@ -90,7 +104,8 @@ final class Namespaces {
     void findNew() throws RemoteException, InterruptedException {
         if (options.namespaces().isEmpty()) {
             for (Namespace namespace : listed(source).values()) {
-                if (ids.add(namespace.id())) {
+                if (listedAtSource.add(namespace.id())) {
+                    ids.add(namespace.id());
                     pending.put(namespace.id(), namespace);
                 }
             }
@@ -104,7 +119,12 @@ final class Namespaces {
 
     void create(String id) throws RemoteException, InterruptedException {
         if (isCreated(source, id) && !(listed(target).containsKey(id) && isCreated(target, id))) {
-            write(id, fields(source, Objects.requireNonNull(pending.get(id))), false);
+            Item item = new Item(Item.Kind.NAMESPACE, id);
+            Values wanted = Values.of(fields(source, Objects.requireNonNull(pending.get(id))));
+            if (marks.change(item, wanted, Values.ABSENT).isCopied(item, options, false)) {
+                write(id, wanted.fields(), false);
+                marks.set(item, wanted);
+            }
         }
         pending.remove(id);
     }

@@ -7,15 +7,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,15 +34,24 @@ final class Pass {
 
     enum State {
         EQUAL,
-        COPIED,
+        CREATED,
+        REPLACED,
+        /** The target had it from an earlier run, and the source has taken it back. */
+        WITHDRAWN,
         /** The target lacks it, and this pass does not write. */
         TO_CREATE,
         /** It differs and may be replaced, but this pass does not write. */
         TO_REPLACE,
-        NOT_TAKEN
+        TO_WITHDRAW,
+        NOT_TAKEN,
+        ONLY_AT_TARGET
     }
 
-    record Outcome(State state, String reason) {}
+    record Outcome(State state, String reason) {
+        boolean isCopied() {
+            return state == State.CREATED || state == State.REPLACED;
+        }
+    }
 
     @FunctionalInterface
     interface Step {
@@ -52,16 +59,24 @@ final class Pass {
     }
 
     private final boolean writes;
-    private final boolean overwrite;
+    private final Options options;
+    private final Marks marks;
     private final List<RemoteServer> servers;
     private final Workers workers;
     private final Consumer<String> out;
     private final SortedMap<Item, Outcome> outcomes = new ConcurrentSkipListMap<>();
     private final Set<String> notes = new ConcurrentSkipListSet<>();
 
-    Pass(boolean writes, boolean overwrite, List<RemoteServer> servers, Workers workers, Consumer<String> out) {
+    Pass(
+            boolean writes,
+            Options options,
+            Marks marks,
+            List<RemoteServer> servers,
+            Workers workers,
+            Consumer<String> out) {
         this.writes = writes;
-        this.overwrite = overwrite;
+        this.options = options;
+        this.marks = marks;
         this.servers = servers;
         this.workers = workers;
         this.out = out;
@@ -72,7 +87,7 @@ final class Pass {
     }
 
     boolean overwrites() {
-        return overwrite;
+        return options.overwrite();
     }
 
     SortedMap<Item, Outcome> outcomes() {
@@ -83,41 +98,81 @@ final class Pass {
         return notes;
     }
 
-    /**
-     * Compares an item, and writes it if it is missing or may be replaced. The fields are the parameters of that write;
-     * only their names are ever shown.
-     *
-     * @param present null if the target lacks it
-     * @return whether the target has the item now, or would if this pass wrote
-     */
+    boolean isMarked(Item item) {
+        return !marks.of(item).isEmpty();
+    }
+
+    /** {@code present} is null if the target lacks the item. */
     boolean settle(Item item, Map<String, String> wanted, @Nullable Map<String, String> present, Step write)
             throws IOException, InterruptedException {
-        if (wanted.equals(present)) {
+        return settle(item, Values.of(wanted), Values.of(present), write);
+    }
+
+    /**
+     * Compares an item of the source, and writes it if its {@link Change} is to be copied.
+     *
+     * @return whether the target has the item now, or would if this pass wrote
+     */
+    boolean settle(Item item, Values wanted, Values present, Step write) throws IOException, InterruptedException {
+        Change change = marks.change(item, wanted, present);
+        // The mark of an override allows its withdrawal, so an operator's own must not get one.
+        boolean markedOnlyIfWritten = item.kind() == Item.Kind.DISABLED;
+        if (change == Change.NONE) {
             outcomes.put(item, new Outcome(State.EQUAL, ""));
+            if (writes && !markedOnlyIfWritten) {
+                marks.set(item, wanted);
+            }
             return true;
         }
-        if (present != null && !overwrite) {
-            leave(item, differences(wanted, present) + "; --overwrite replaces it");
+        boolean absent = present.isAbsent();
+        String reason = absent ? change.text : wanted.differences(present) + " (" + change.text + ")";
+        if (!change.isCopied(item, options, present.isNewerThan(wanted))) {
+            leave(
+                    item,
+                    absent
+                            ? reason + "; --recreate brings it back"
+                            : wanted.differences(present)
+                                    + (options.overwrite()
+                                            ? ", and the target changed it later"
+                                            : "; --overwrite replaces it (" + change.text + ")"));
             return false;
         }
         if (!writes) {
-            outcomes.put(
-                    item,
-                    present == null
-                            ? new Outcome(State.TO_CREATE, "missing at the target")
-                            : new Outcome(State.TO_REPLACE, differences(wanted, present)));
+            outcomes.put(item, new Outcome(absent ? State.TO_CREATE : State.TO_REPLACE, reason));
             return true;
         }
-        outcomes.put(item, new Outcome(State.COPIED, ""));
-        return attempt(item, write);
+        outcomes.put(item, new Outcome(absent ? State.CREATED : State.REPLACED, reason));
+        return attempt(item, () -> {
+            write.run();
+            marks.set(item, wanted);
+            if (markedOnlyIfWritten) {
+                marks.save();
+            }
+        });
     }
 
-    static String differences(Map<String, String> wanted, Map<String, String> present) {
-        return Stream.concat(wanted.keySet().stream(), present.keySet().stream())
-                .filter(field -> !Objects.equals(wanted.get(field), present.get(field)))
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining(", ", "differs in ", ""));
+    /** Removes what an earlier run wrote. */
+    void withdraw(Item item, String reason, Step remove) throws IOException, InterruptedException {
+        outcomes.put(item, new Outcome(writes ? State.WITHDRAWN : State.TO_WITHDRAW, reason));
+        if (writes && attempt(item, remove)) {
+            marks.set(item, Values.ABSENT);
+        }
+    }
+
+    /** Names an item that the source lacks. It stays, and does not affect the exit status. */
+    void onlyAtTarget(Item item) {
+        onlyAtTarget(item, (isMarked(item) ? Change.DELETED_AT_SOURCE : Change.ONLY_AT_TARGET).text);
+    }
+
+    void onlyAtTarget(Item item, String reason) {
+        outcomes.put(item, new Outcome(State.ONLY_AT_TARGET, reason));
+    }
+
+    /** Forgets the marks of items that this pass has looked for on both sides in vain. */
+    void forgetAbsent(Item.Kind kind, String prefix, Predicate<String> lookedFor) {
+        if (writes) {
+            marks.retain(kind, prefix, item -> outcomes.containsKey(item) || !lookedFor.test(item.name()));
+        }
     }
 
     /** Records why an item is not taken. */

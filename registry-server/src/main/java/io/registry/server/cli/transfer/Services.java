@@ -2,15 +2,14 @@ package io.registry.server.cli.transfer;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Cluster;
 import io.registry.server.remote.Catalog.Service;
 import io.registry.server.remote.Catalog.Summary;
-import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,13 +18,17 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Copies the settings of services and clusters, disabled addresses and persistent instances, in that order: no instance
- * is served or checked under other rules than it had. Default settings at the target count as none.
+ * is served or checked under other rules than it had. Default settings at the target count as none, unless a mark shows
+ * that they were reset.
  */
 final class Services {
 
@@ -33,18 +36,20 @@ final class Services {
     private static final Map<String, String> PLAIN_SERVICE = fields(0, Map.of(), Map.of("type", "none"));
     private static final Map<String, String> PLAIN_CLUSTER =
             fields(new Cluster(Map.of("type", "TCP"), 80, true, Map.of()));
-    private static final Map<String, String> DISABLED = Map.of("enabled", "false");
-
-    private record Setting(String scope, ServiceKey service, String address, String enabled) {}
 
     private final Catalog source;
     private final Catalog target;
     private final Pass pass;
 
+    private final DisabledAddresses disabledAddresses;
+
     /** Both are complete before the workers read them. */
+    private final Set<ServiceKey> atSource = new HashSet<>();
+
     private final Set<ServiceKey> atTarget = new HashSet<>();
 
-    private final Map<List<Object>, Map<String, String>> overridesByAddress = new HashMap<>();
+    /** The names of services whose parts were not compared. */
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
     /** They run after all services, so that the instances of one large service keep all workers busy. */
     private final Queue<Pass.Step> instanceSteps = new ConcurrentLinkedQueue<>();
@@ -53,67 +58,89 @@ final class Services {
         this.source = source;
         this.target = target;
         this.pass = pass;
+        this.disabledAddresses = new DisabledAddresses(target.server(), pass);
     }
 
     void settle(Set<String> namespaces) throws IOException, InterruptedException {
-        List<Summary> services = new ArrayList<>();
+        Set<ServiceKey> services = new TreeSet<>();
         for (String namespace : namespaces) {
             pass.attempt(new Item(Item.Kind.LIST, "services in " + namespace), () -> {
                 List<Summary> theirs = source.services(namespace);
-                if (!theirs.isEmpty()) {
-                    readTarget(namespace);
-                }
-                services.addAll(theirs);
+                List<Summary> ours = target.services(namespace);
+                services.addAll(disabledAddresses.read(namespace));
+                theirs.forEach(service -> atSource.add(service.key()));
+                ours.forEach(service -> atTarget.add(service.key()));
             });
         }
-        pass.each(
-                Item.Kind.SERVICE,
-                services,
-                Workers.THREADS,
-                service -> pass.attempt(item(Item.Kind.SERVICE, service.key(), ""), () -> settle(service.key())));
+        services.addAll(atSource);
+        services.addAll(atTarget);
+        pass.each(Item.Kind.SERVICE, services, Workers.THREADS, key -> {
+            Item item = item(Item.Kind.SERVICE, key, "");
+            if (!pass.attempt(item, () -> settle(item, key))) {
+                skipped.add(item.name());
+            }
+        });
         pass.each(Item.Kind.INSTANCE, instanceSteps, Workers.THREADS, Pass.Step::run);
+        atSource.stream().map(ServiceKey::namespace).distinct().forEach(this::forgetAbsent);
     }
 
-    private void readTarget(String namespace) throws RemoteException, InterruptedException {
-        target.services(namespace).forEach(service -> atTarget.add(service.key()));
-        List<Setting> overrides = target.server()
-                .list(
-                        Call.get(API + "override/list").with("namespaceId", namespace),
-                        row -> new Setting(
-                                Json.text(row, "scope") + Json.text(row, "clusterName"),
-                                new ServiceKey(namespace, Json.text(row, "groupName"), Json.text(row, "serviceName")),
-                                Json.text(row, "ip") + ":" + Json.text(row, "port"),
-                                Json.text(row, "enabled")),
-                        override -> override);
-        for (Setting each : overrides) {
-            if (each.scope().equals("address")) {
-                overridesByAddress.put(List.of(each.service(), each.address()), Map.of("enabled", each.enabled()));
-            }
+    private void forgetAbsent(String namespace) {
+        for (Item.Kind kind : List.of(Item.Kind.SERVICE, Item.Kind.CLUSTER, Item.Kind.INSTANCE, Item.Kind.DISABLED)) {
+            pass.forgetAbsent(
+                    kind,
+                    namespace + "/",
+                    name -> skipped.stream().noneMatch(service -> name.startsWith(service + " ")));
         }
     }
 
-    private void settle(ServiceKey key) throws IOException, InterruptedException {
-        Service theirs = source.service(key);
-        List<Instance> instances = source.instances(theirs);
+    private void settle(Item item, ServiceKey key) throws IOException, InterruptedException {
+        Service theirs = atSource.contains(key) ? source.service(key) : null;
+        List<Instance> instances = theirs == null ? List.of() : source.instances(theirs);
         Service ours = atTarget.contains(key) ? target.service(key) : null;
-        List<Instance> persistent =
-                instances.stream().filter(instance -> !instance.ephemeral()).toList();
-        boolean ephemeral = instances.isEmpty() ? isEphemeral(theirs, ours) : persistent.isEmpty();
         Map<String, Instance> present = new HashMap<>();
-        if (ours != null && !persistent.isEmpty()) {
+        if (ours != null) {
             target.instances(ours).forEach(instance -> present.put(instance.address(), instance));
         }
-        Set<String> disabled = settleDisabled(key, instances);
-        Item item = item(Item.Kind.SERVICE, key, "");
+        Set<String> disabled = disabledAddresses.settle(key, instances, present);
+        List<Instance> persistent =
+                instances.stream().filter(instance -> !instance.ephemeral()).toList();
+        nameOtherInstances(key, persistent, present);
+        boolean ephemeral = theirs != null && instances.isEmpty() ? isEphemeral(theirs, ours) : persistent.isEmpty();
         if (!persistent.isEmpty() && persistent.size() < instances.size()) {
             pass.leave(item, "it has ephemeral and persistent instances, and here a service has one kind");
-        } else if (ours != null && !Objects.equals(ours.ephemeral(), ephemeral)) {
+            skipped.add(item.name());
+        } else if (theirs != null && ours != null && !Objects.equals(ours.ephemeral(), ephemeral)) {
             pass.leave(item, "it is " + kind(ephemeral) + " at the source, and " + kind(!ephemeral) + " at the target");
-        } else if (!ephemeral || hasSettings(theirs)) {
-            settleService(item, theirs, ours, ephemeral);
+            skipped.add(item.name());
+        } else if (theirs == null || ephemeral && !hasSettings(theirs)) {
+            if (ours != null && (hasSettings(ours) || Boolean.FALSE.equals(ours.ephemeral()))) {
+                pass.onlyAtTarget(item);
+                nameOtherClusters(ours, Set.of());
+            }
+        } else if (settleService(item, theirs, ours, ephemeral) || ours != null || !pass.isMarked(item)) {
             settleClusters(theirs, ours);
             queueInstances(theirs, persistent, present, disabled);
+        } else {
+            // Any of its parts would bring the deleted service back.
+            skipped.add(item.name());
         }
+    }
+
+    private void nameOtherInstances(ServiceKey key, List<Instance> theirs, Map<String, Instance> present) {
+        Set<String> addresses = theirs.stream().map(Instance::address).collect(Collectors.toSet());
+        present.forEach((address, instance) -> {
+            if (!instance.ephemeral() && !addresses.contains(address)) {
+                pass.onlyAtTarget(item(Item.Kind.INSTANCE, key, address));
+            }
+        });
+    }
+
+    private void nameOtherClusters(Service ours, Set<String> theirs) {
+        ours.clusters().forEach((name, cluster) -> {
+            if (!theirs.contains(name) && !fields(cluster).equals(PLAIN_CLUSTER)) {
+                pass.onlyAtTarget(item(Item.Kind.CLUSTER, ours.key(), name));
+            }
+        });
     }
 
     /** Where nobody knows, it is taken as ephemeral: a persistent service would refuse most applications. */
@@ -132,17 +159,21 @@ final class Services {
                         .anyMatch(cluster -> !fields(cluster).equals(PLAIN_CLUSTER));
     }
 
-    private void settleService(Item item, Service theirs, @Nullable Service ours, boolean ephemeral)
+    private boolean settleService(Item item, Service theirs, @Nullable Service ours, boolean ephemeral)
             throws IOException, InterruptedException {
         Map<String, String> wanted = fields(theirs);
         Call write = call(ours == null ? "POST" : "PUT", "service", theirs.key())
                 .with(wanted)
                 .with("ephemeral", ephemeral);
-        boolean unset = ours == null || fields(ours).equals(PLAIN_SERVICE) && !wanted.equals(PLAIN_SERVICE);
-        pass.settle(item, wanted, ours == null || unset ? null : fields(ours), () -> send(write));
+        boolean unset = ours == null
+                || fields(ours).equals(PLAIN_SERVICE) && !wanted.equals(PLAIN_SERVICE) && !pass.isMarked(item);
+        return pass.settle(item, wanted, ours == null || unset ? null : fields(ours), () -> send(write));
     }
 
     private void settleClusters(Service theirs, @Nullable Service ours) throws IOException, InterruptedException {
+        if (ours != null) {
+            nameOtherClusters(ours, theirs.clusters().keySet());
+        }
         for (Map.Entry<String, Cluster> each : theirs.clusters().entrySet()) {
             Map<String, String> wanted = fields(each.getValue());
             Cluster cluster = ours == null ? null : ours.clusters().get(each.getKey());
@@ -154,31 +185,12 @@ final class Services {
             Call write = call("PUT", "cluster", theirs.key())
                     .with("clusterName", each.getKey())
                     .with(wanted);
-            pass.settle(item, wanted, present.equals(PLAIN_CLUSTER) ? null : present, () -> send(write));
+            boolean unset = ours == null || present.equals(PLAIN_CLUSTER) && !pass.isMarked(item);
+            pass.settle(item, wanted, unset ? null : present, () -> send(write));
             if (checks(each.getValue(), "MYSQL")) {
                 pass.note(item + " has a MYSQL check, which never runs here; give it a TCP check");
             }
         }
-    }
-
-    /** An override outlasts a new registration, as an operator's change does in Nacos. Returns the addresses. */
-    private Set<String> settleDisabled(ServiceKey key, List<Instance> instances)
-            throws IOException, InterruptedException {
-        Set<String> disabled = new HashSet<>();
-        for (Instance instance : instances) {
-            String address = instance.address();
-            if (!instance.enabled()
-                    && pass.settle(
-                            item(Item.Kind.DISABLED, key, address),
-                            DISABLED,
-                            overridesByAddress.get(List.of(key, address)),
-                            () -> send(call("PUT", "override", key, instance)
-                                    .with("scope", "address")
-                                    .with(DISABLED)))) {
-                disabled.add(address);
-            }
-        }
-        return disabled;
     }
 
     private void queueInstances(
@@ -257,8 +269,8 @@ final class Services {
         return JsonMapper.shared().writeValueAsString(new TreeMap<>(texts));
     }
 
-    private static Item item(Item.Kind kind, ServiceKey key, String part) {
-        return new Item(kind, (key.namespace() + "/" + key.group() + "/" + key.name() + " " + part).strip());
+    static Item item(Item.Kind kind, ServiceKey key, String part) {
+        return new Item(kind, ImportMark.name(key, part));
     }
 
     private static Call call(String method, String path, ServiceKey key) {
@@ -268,7 +280,7 @@ final class Services {
                 .with("serviceName", key.name());
     }
 
-    private static Call call(String method, String path, ServiceKey key, Instance instance) {
+    static Call call(String method, String path, ServiceKey key, Instance instance) {
         return call(method, path, key).with("ip", instance.ip()).with("port", instance.port());
     }
 

@@ -20,6 +20,7 @@ public final class Transfer implements AutoCloseable {
     private final Options options;
     private final Consumer<String> out;
     private final Workers workers = new Workers();
+    private final Marks marks;
     private final Namespaces namespaces;
     private final Entries entries;
 
@@ -29,35 +30,42 @@ public final class Transfer implements AutoCloseable {
         this.target = target;
         this.options = options;
         this.out = out;
-        this.namespaces = new Namespaces(source, target, options);
-        this.entries = new Entries(new EntryApi(source), new EntryApi(target), options);
+        this.marks = new Marks(source, target, options);
+        this.namespaces = new Namespaces(source, target, options, marks);
+        this.entries = new Entries(new EntryApi(source), new EntryApi(target), options, marks);
     }
 
     /** Copies, compares and prints the report. Returns whether the target has every item. */
     public boolean run() throws IOException, InterruptedException {
+        marks.load();
         Pass copying = options.dryRun() ? null : walk(true);
-        return new Report(copying, walk(false)).print(out);
+        Pass comparison = walk(false);
+        marks.notes().forEach(comparison::note);
+        return new Report(copying, comparison, options).print(out);
     }
 
     private Pass walk(boolean writes) throws IOException, InterruptedException {
-        Pass pass = new Pass(writes, options.overwrite(), List.of(source, target), workers, out);
+        Pass pass = new Pass(writes, options, marks, List.of(source, target), workers, out);
         Set<Options.Part> parts = options.parts();
         Set<String> ids = parts.equals(Set.of(Options.Part.USERS)) ? Set.of() : namespaces.settle(pass);
         if (parts.contains(Options.Part.ENTRIES)) {
             entries.settle(pass, ids);
+            marks.save();
         }
         if (parts.contains(Options.Part.SERVICES)) {
             new Services(new Catalog(source), new Catalog(target), pass).settle(ids);
+            marks.save();
         }
         if (parts.contains(Options.Part.USERS)) {
             new Users(source, target, pass).settle();
+            marks.save();
         }
         return pass;
     }
 
     /** After {@link #run}, copies changes of entries until the thread is interrupted. It outlasts any outage. */
     public void follow(Duration interval, Consumer<String> log) throws InterruptedException {
-        Follower follower = new Follower(namespaces, entries, options, log);
+        Follower follower = new Follower(namespaces, entries, log);
         while (true) {
             follower.round();
             Workers.pause(interval);

@@ -1,5 +1,7 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.Glob;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
@@ -13,6 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Copies users with the hashes of their passwords, then their roles, then the permissions of the roles. */
 record Users(RemoteServer source, RemoteServer target, Pass pass) {
@@ -22,6 +26,9 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
 
     private static final String FOREIGN =
             "at the target, other users have a role of this name; --overwrite joins the two roles";
+
+    /** Nacos reads a resource as a regular expression. A dot is left out: it is nearly always meant as itself. */
+    private static final Pattern EXPRESSION = Pattern.compile("[\\\\|()\\[\\]{}?+^$]");
 
     void settle() throws IOException, InterruptedException {
         Set<String> taken = ConcurrentHashMap.newKeySet();
@@ -54,6 +61,14 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                 taken.add(name);
             }
         });
+        nameOthers(Item.Kind.USER, ours.keySet(), theirs.keySet(), name -> name);
+    }
+
+    private <T> void nameOthers(Item.Kind kind, Set<T> ours, Set<T> theirs, Function<T, String> name) {
+        ours.stream()
+                .filter(row -> !theirs.contains(row))
+                .forEach(row -> pass.onlyAtTarget(new Item(kind, name.apply(row))));
+        pass.forgetAbsent(kind, "", any -> !theirs.isEmpty());
     }
 
     private static Map<String, String> hashes(RemoteServer server) throws RemoteException, InterruptedException {
@@ -83,7 +98,7 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                     .forEach(row -> foreign.add(row.getOrDefault("role", "")));
         }
         pass.each(Item.Kind.ROLE, theirs, Workers.THREADS, row -> {
-            Item item = new Item(Item.Kind.ROLE, row.get("role") + " of " + row.get("username"));
+            Item item = new Item(Item.Kind.ROLE, role(row));
             if (ours.contains(row)) {
                 pass.settle(item, row, row, () -> {});
             } else if (Account.ADMIN_ROLE.equals(row.get("role"))) {
@@ -100,14 +115,21 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                         () -> target.call(Call.of("POST", "v3/auth/role").with(row)));
             }
         });
+        ours.remove(Map.of("role", Account.ADMIN_ROLE, "username", Account.ADMINISTRATOR));
+        nameOthers(Item.Kind.ROLE, ours, theirs, Users::role);
+    }
+
+    private static String role(Map<String, String> row) {
+        return row.get("role") + " of " + row.get("username");
     }
 
     private void settlePermissions(Set<String> foreign) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "resource", "action");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "permission", fields));
-        pass.each(Item.Kind.PERMISSION, rows(source, "permission", fields), Workers.THREADS, row -> {
-            Item item = new Item(
-                    Item.Kind.PERMISSION, row.get("action") + " on " + row.get("resource") + " of " + row.get("role"));
+        Set<Map<String, String>> theirs = new HashSet<>(rows(source, "permission", fields));
+        pass.each(Item.Kind.PERMISSION, theirs, Workers.THREADS, row -> {
+            Item item = new Item(Item.Kind.PERMISSION, permission(row));
+            noteOtherMeaning(item, row.getOrDefault("resource", ""));
             if (ours.contains(row)) {
                 pass.settle(item, row, row, () -> {});
             } else if (foreign.contains(row.getOrDefault("role", ""))) {
@@ -120,6 +142,25 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                         () -> target.call(Call.of("POST", "v3/auth/permission").with(row)));
             }
         });
+        nameOthers(Item.Kind.PERMISSION, ours, theirs, Users::permission);
+    }
+
+    private static String permission(Map<String, String> row) {
+        return row.get("action") + " on " + row.get("resource") + " of " + row.get("role");
+    }
+
+    /** An equal text may grant other things here. */
+    private void noteOtherMeaning(Item item, String resource) {
+        if (source.product() == Product.REGISTRY) {
+            return;
+        }
+        String namespace = resource.split(":", 2)[0];
+        if (!source.speaksV3() && Glob.fits(namespace, ServiceKey.DEFAULT_NAMESPACE) && !Glob.fits(namespace, "")) {
+            pass.note(item + " grants more here: it covers the default namespace, which Nacos spells as an empty one");
+        }
+        if (EXPRESSION.matcher(resource).find()) {
+            pass.note(item + " grants less here: Nacos reads it as a regular expression, and here only * is special");
+        }
     }
 
     private static List<Map<String, String>> rows(RemoteServer server, String what, List<String> fields)

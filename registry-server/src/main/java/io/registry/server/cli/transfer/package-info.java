@@ -1,6 +1,7 @@
 /**
  * Copies the persistent state of one running registry to another, for the commands {@code import} and {@code export}.
- * It keeps no record of its own: each {@link Pass} reads both sides, so a run can be interrupted and repeated.
+ * Each {@link Pass} reads both sides, so a run can be interrupted and repeated. The {@link Marks} at the server tell which
+ * side has changed an item, and {@link Change} decides what is copied.
  */
 @NullMarked
 package io.registry.server.cli.transfer;

@@ -1,0 +1,129 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.core.persistent.ImportMark;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The {@link ImportMark}s of this project's server, read once and written in batches. A mark is set after its item is
+ * written; one that an interruption loses is set by the next run, which finds the item equal. Where the server cannot
+ * keep them, they last as long as the command.
+ *
+ * <p><b>Threading</b>: thread-safe.
+ */
+final class Marks {
+
+    private static final String PATH = "v3/admin/core/import/marks";
+
+    private final RemoteServer own;
+    private final String remote;
+    private final Options options;
+    private final SortedMap<String, ImportMark> marks = new TreeMap<>();
+    private final Map<String, ImportMark> unsaved = new LinkedHashMap<>();
+    private boolean loaded;
+    private String failure = "";
+
+    Marks(RemoteServer source, RemoteServer target, Options options) {
+        this.own = options.imports() ? target : source;
+        this.remote = (options.imports() ? source : target).address();
+        this.options = options;
+    }
+
+    /** Goes on without marks only if the server is too old for them, or the user is not its administrator. */
+    synchronized void load() throws RemoteException, InterruptedException {
+        try {
+            own.list(
+                            Call.get(PATH),
+                            row -> new ImportMark(
+                                    Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
+                            ImportMark::item)
+                    .forEach(mark -> marks.put(mark.item(), mark));
+            loaded = true;
+        } catch (RemoteException e) {
+            if (e.status() != 404 && !e.isDenial()) {
+                throw e;
+            }
+            failure = e.isDenial() ? "only the administrator may use them" : own.address() + " is too old for them";
+        }
+    }
+
+    /** Returns the fingerprint that an item last had on both of these sides, or an empty one. */
+    synchronized String of(Item item) {
+        ImportMark mark = marks.get(item.toString());
+        return mark != null && applies(mark) ? mark.fingerprint() : "";
+    }
+
+    private boolean applies(ImportMark mark) {
+        return mark.remote().equals(remote) || options.knownAs().contains(mark.remote());
+    }
+
+    /** The mark of another registry says nothing about this one's changes, but still shows a deletion here. */
+    synchronized Change change(Item item, Values source, Values target) {
+        Change change = Change.of(of(item), source.fingerprint(), target.fingerprint());
+        return change == Change.NEW && options.imports() && marks.containsKey(item.toString())
+                ? Change.DELETED_AT_TARGET
+                : change;
+    }
+
+    /** Notes that both sides have these values, or that both lack the item. */
+    synchronized void set(Item item, Values values) {
+        if (!of(item).equals(values.fingerprint())) {
+            ImportMark mark = new ImportMark(item.toString(), remote, values.fingerprint());
+            marks.compute(mark.item(), (same, before) -> values.isAbsent() ? null : mark);
+            unsaved.put(mark.item(), mark);
+        }
+    }
+
+    /** Among the items whose names have a prefix, forgets those that neither side has. They are new if they return. */
+    synchronized void retain(Item.Kind kind, String prefix, Predicate<Item> exists) {
+        String first = new Item(kind, prefix).toString();
+        for (String key :
+                List.copyOf(marks.subMap(first, first + Character.MAX_VALUE).keySet())) {
+            Item item = new Item(kind, prefix + key.substring(first.length()));
+            if (!exists.test(item)) {
+                set(item, Values.ABSENT);
+            }
+        }
+    }
+
+    /** A failure stops no copying: {@link #notes} reports it, and the next call tries again. */
+    synchronized void save() throws InterruptedException {
+        try {
+            while (loaded && !unsaved.isEmpty()) {
+                List<ImportMark> batch =
+                        unsaved.values().stream().limit(ImportMark.BATCH_MAX).toList();
+                own.call(Call.of("PUT", PATH).withJson(Map.of("marks", batch)));
+                batch.forEach(mark -> unsaved.remove(mark.item()));
+                failure = "";
+            }
+        } catch (RemoteException e) {
+            failure = String.valueOf(e.getMessage());
+        }
+    }
+
+    /** Returns what the marks cannot do now. */
+    synchronized List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (!failure.isEmpty()) {
+            notes.add(
+                    "marks are not stored, so a repeated run cannot tell which side changed an item, and brings back deleted ones: "
+                            + failure);
+        }
+        marks.values().stream()
+                .filter(mark -> !applies(mark))
+                .map(ImportMark::remote)
+                .distinct()
+                .forEach(other -> notes.add("some marks are those of " + other + "; if that is the same registry as "
+                        + remote + ", add --known-as=" + other));
+        return notes;
+    }
+}
