@@ -15,6 +15,7 @@ import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.HistoryRules;
+import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -379,6 +380,7 @@ class BackupFileTest {
             store.apply(random.next());
         }
         store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
+        store.apply(new PersistentCommand.SetImportMarks(List.of(new ImportMark("user alice", "a:1", "f"))));
         // A random role hardly ever has both users and permissions.
         store.apply(new PersistentCommand.PutUser("alice", "hash", null));
         store.apply(new PersistentCommand.BindRole("reader", "alice"));

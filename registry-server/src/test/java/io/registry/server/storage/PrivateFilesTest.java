@@ -46,7 +46,7 @@ class PrivateFilesTest {
     }
 
     @Test
-    void aDirectoryWithSomethingElseInItStaysOpenButWhatTheNodeWritesThere() throws IOException {
+    void aSharedDirectoryStaysOpenAndTheNodesFilesArePrivate() throws IOException {
         Path other = open(Files.writeString(data.resolve("page.html"), "for all"), "rw-r--r--");
 
         NodeIdentity.take(data, false).close();

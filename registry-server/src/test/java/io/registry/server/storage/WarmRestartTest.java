@@ -28,7 +28,7 @@ class WarmRestartTest {
     private final ServiceKey orders = service("orders");
 
     @Test
-    void aRestartedNodeShowsWhatItKnewUntilTheLeaseEnds() throws IOException {
+    void aRestartedNodeShowsItsInstancesUntilTheLeaseEnds() throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -44,7 +44,7 @@ class WarmRestartTest {
     }
 
     @Test
-    void aNodeThatIsKilledAfterAQuietHourShowsWhatItKnew() throws IOException {
+    void aNodeThatIsKilledAfterAQuietHourShowsItsInstances() throws IOException {
         CoreFixture before = new CoreFixture();
         WarmRestart keeper = keeper(before);
         before.witness = keeper;

@@ -56,7 +56,7 @@ class StateCodecTest {
     }
 
     @Test
-    void aRestoredStoreReportsWhatHasChanged() {
+    void aRestoredStoreReportsItsChanges() {
         PersistentStore store = applied(1, 500);
         PersistentState before = store.state();
         PersistentState other = applied(2, 500).state();
