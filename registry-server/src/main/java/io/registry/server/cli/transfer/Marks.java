@@ -6,11 +6,10 @@ import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
 /**
@@ -18,7 +17,7 @@ import java.util.function.Predicate;
  * written; one that an interruption loses is set by the next run, which finds the item equal. Where the server cannot
  * keep them, they last as long as the command.
  *
- * <p><b>Threading</b>: thread-safe.
+ * <p><b>Threading</b>: thread-safe, if one thread at a time works on an item.
  */
 final class Marks {
 
@@ -27,10 +26,10 @@ final class Marks {
     private final RemoteServer own;
     private final String remote;
     private final Options options;
-    private final SortedMap<String, ImportMark> marks = new TreeMap<>();
-    private final Map<String, ImportMark> unsaved = new LinkedHashMap<>();
-    private boolean loaded;
-    private String failure = "";
+    private final SortedMap<String, ImportMark> marks = new ConcurrentSkipListMap<>();
+    private final Map<String, ImportMark> unsaved = new ConcurrentSkipListMap<>();
+    private volatile boolean loaded;
+    private volatile String failure = "";
 
     Marks(RemoteServer source, RemoteServer target, Options options) {
         this.own = options.imports() ? target : source;
@@ -39,7 +38,7 @@ final class Marks {
     }
 
     /** Goes on without marks only if the server is too old for them, or the user is not its administrator. */
-    synchronized void load() throws RemoteException, InterruptedException {
+    void load() throws RemoteException, InterruptedException {
         try {
             own.list(
                             Call.get(PATH),
@@ -57,7 +56,7 @@ final class Marks {
     }
 
     /** Returns the fingerprint that an item last had on both of these sides, or an empty one. */
-    synchronized String of(Item item) {
+    String of(Item item) {
         ImportMark mark = marks.get(item.toString());
         return mark != null && applies(mark) ? mark.fingerprint() : "";
     }
@@ -67,7 +66,7 @@ final class Marks {
     }
 
     /** The mark of another registry says nothing about this one's changes, but still shows a deletion here. */
-    synchronized Change change(Item item, Values source, Values target) {
+    Change change(Item item, Values source, Values target) {
         Change change = Change.of(of(item), source.fingerprint(), target.fingerprint());
         return change == Change.NEW && options.imports() && marks.containsKey(item.toString())
                 ? Change.DELETED_AT_TARGET
@@ -75,7 +74,7 @@ final class Marks {
     }
 
     /** Notes that both sides have these values, or that both lack the item. */
-    synchronized void set(Item item, Values values) {
+    void set(Item item, Values values) {
         if (!of(item).equals(values.fingerprint())) {
             ImportMark mark = new ImportMark(item.toString(), remote, values.fingerprint());
             marks.compute(mark.item(), (same, before) -> values.isAbsent() ? null : mark);
@@ -84,7 +83,7 @@ final class Marks {
     }
 
     /** Among the items whose names have a prefix, forgets those that neither side has. They are new if they return. */
-    synchronized void retain(Item.Kind kind, String prefix, Predicate<Item> exists) {
+    void retain(Item.Kind kind, String prefix, Predicate<Item> exists) {
         String first = new Item(kind, prefix).toString();
         for (String key :
                 List.copyOf(marks.subMap(first, first + Character.MAX_VALUE).keySet())) {
@@ -96,13 +95,13 @@ final class Marks {
     }
 
     /** A failure stops no copying: {@link #notes} reports it, and the next call tries again. */
-    synchronized void save() throws InterruptedException {
+    void save() throws InterruptedException {
         try {
             while (loaded && !unsaved.isEmpty()) {
                 List<ImportMark> batch =
                         unsaved.values().stream().limit(ImportMark.BATCH_MAX).toList();
                 own.call(Call.of("PUT", PATH).withJson(Map.of("marks", batch)));
-                batch.forEach(mark -> unsaved.remove(mark.item()));
+                batch.forEach(mark -> unsaved.remove(mark.item(), mark));
                 failure = "";
             }
         } catch (RemoteException e) {
@@ -111,7 +110,7 @@ final class Marks {
     }
 
     /** Returns what the marks cannot do now. */
-    synchronized List<String> notes() {
+    List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (!failure.isEmpty()) {
             notes.add(
