@@ -42,28 +42,29 @@ final class ImportMarkRoutes {
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/core/import/marks", Access.ADMINISTER)
-                .get(
-                        "",
-                        Operation.of(
-                                        "Lists the fingerprints that items had when they were last equal here and in another registry.",
-                                        routes.limited(this::list))
-                                .params(PAGING)
-                                .returns(Page.class, ImportMark.class))
-                .put(
-                        "",
-                        Operation.of("Sets import marks, and removes those with an empty fingerprint.", this::set)
-                                .body(ImportMarks.class)
-                                .returns(Boolean.class))
-                .delete(
-                        "",
-                        Operation.of("Removes all import marks. The imported items stay.", this::clear)
-                                .returns(Boolean.class));
+                .get("", listOperation(routes))
+                .put("", setOperation())
+                .delete("", clearOperation());
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the fingerprints that items had when they were last equal here and in another registry.",
+                        routes.limited(this::list))
+                .params(PAGING)
+                .returns(Page.class, ImportMark.class);
     }
 
     private Response list(HttpCall call) {
         Paging paging = call.params().get(PAGING);
         PersistentState state = call.await(log.catchUp().thenApply(current -> store.state()));
         return RecordJson.success(PageBody.rows(paging.of(state.importMarks().values()), mark -> mark));
+    }
+
+    private Operation setOperation() {
+        return Operation.of("Sets import marks, and removes those with an empty fingerprint.", this::set)
+                .body(ImportMarks.class)
+                .returns(Boolean.class);
     }
 
     private Response set(HttpCall call) {
@@ -78,6 +79,11 @@ final class ImportMarkRoutes {
         }
         call.await(log.propose(new PersistentCommand.SetImportMarks(marks)));
         return RecordJson.success(true);
+    }
+
+    private Operation clearOperation() {
+        return Operation.of("Removes all import marks. The imported items stay.", this::clear)
+                .returns(Boolean.class);
     }
 
     private Response clear(HttpCall call) {
