@@ -1,4 +1,4 @@
-/** @import {Compared, Comparison, MemberLink, Report, Verdict} from '../types/mirror.js' */
+/** @import {Compared, Comparison, MemberLink, Obstacle, Report, Verdict} from '../types/mirror.js' */
 /** @import {Tone} from '../ui.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
@@ -64,15 +64,15 @@ function content({move, switchOff, links, comparison}) {
     comparedMillis ? [progress(comparison), services(comparison)] : nothing,
     comparison.consumersThere ? consumers(comparison) : nothing,
     card(t('connections'), linkTable(links)),
-    html`<p class="footnote">${t('mirrorNote')}</p>`,
   ];
 }
 
 /** @param {Verdict} verdict @param {Comparison} comparison */
 function moving(verdict, comparison) {
-  if (verdict.safe) return tile('good', 'good', t('safeToMove'), html`<p>${t('safeToMoveLead')}</p>`);
+  const rest = caveats(verdict, comparison);
+  if (verdict.safe) return tile('good', 'good', t('safeToMove'), [html`<p>${t('safeToMoveLead')}</p>`, rest]);
   const waiting = verdict.reasons.every(({reason}) => ['starting', 'settling', 'unknown'].includes(reason));
-  const reasons = obstacles(verdict, comparison);
+  const reasons = [obstacles(verdict.reasons, comparison), rest];
   return waiting
     ? tile('warn', 'history', t('notYetKnown'), reasons)
     : tile('bad', 'critical', t('notSafeToMove'), reasons);
@@ -81,9 +81,10 @@ function moving(verdict, comparison) {
 /** @param {Verdict} verdict @param {Comparison} comparison */
 function switchingOff(verdict, comparison) {
   if (comparison.error) return tile('plain', 'info', t('obstacle.unreadable'), html`<p>${t('offForGood')}</p>`);
-  if (!verdict.safe) return tile('plain', 'info', t('keepRunning'), obstacles(verdict, comparison));
+  const rest = caveats(verdict, comparison);
+  if (!verdict.safe) return tile('plain', 'info', t('keepRunning'), [obstacles(verdict.reasons, comparison), rest]);
   const title = t(route().params.namespaceId ? 'namespaceMoved' : 'safeToSwitchOff');
-  return tile('good', 'good', title, html`<p>${t('switchOffLead')}</p>`);
+  return tile('good', 'good', title, [html`<p>${t('switchOffLead')}</p>`, rest]);
 }
 
 /** @param {Tone} tone @param {import('../icons.js').IconName} picture @param {string} title @param {unknown} body */
@@ -93,13 +94,21 @@ const tile = (tone, picture, title, body) =>
     ${body}
   </section>`;
 
-/** An obstacle that is a state of services leads to them. @param {Verdict} verdict @param {Comparison} comparison */
-const obstacles = ({reasons}, {states}) =>
+/** @param {Verdict} verdict @param {Comparison} comparison */
+const caveats = ({warnings, notCompared}, comparison) => [
+  warnings?.length ? [html`<h3>${t('checkFirst')}</h3>`, obstacles(warnings, comparison)] : nothing,
+  notCompared?.length ? [html`<h3>${t('notCompared')}</h3>`, obstacles(notCompared, comparison)] : nothing,
+];
+
+/** An obstacle that is a state of services leads to them. @param {Obstacle[]} reasons @param {Comparison} comparison */
+const obstacles = (reasons, {states}) =>
   html`<ul>
-    ${reasons.map(({reason, count: number, text}) => {
+    ${reasons.map(({reason, count: number, text, examples = []}) => {
       const words = term('obstacle', reason, text).replace('{0}', count(number));
       const target = here({state: reason, side: undefined, search: undefined});
-      return html`<li>${reason in states ? html`<a href=${target}>${words}</a>` : words}</li>`;
+      const more = number > examples.length ? ', …' : '';
+      const names = examples.length ? html`<small>${examples.join(', ')}${more}</small>` : nothing;
+      return html`<li>${reason in states ? html`<a href=${target}>${words}</a>` : words}${names}</li>`;
     })}
   </ul>`;
 
@@ -175,15 +184,17 @@ function differences({differences: first, differenceCount, error}) {
   /** @type {Map<string, typeof first>} */
   const groups = new Map();
   for (const each of first) {
-    const key = `${each.state} ${each.reason} ${each.message}`;
+    const key = `${each.state} ${each.reason} ${each.message} ${each.cause} ${each.node}`;
     groups.set(key, [...(groups.get(key) ?? []), each]);
   }
   const more = differenceCount - first.length;
   const lines = [...groups.values()].map((group, index) => {
-    const {state, reason, message} = /** @type {(typeof first)[0]} */ (group[0]);
+    const {state, reason, message, cause, node} = /** @type {(typeof first)[0]} */ (group[0]);
     const addresses = group.map(({ip, port}) => `${ip}:${port}`).join(', ');
     return html`<p>
-      ${term('difference', reason)} ${term('remedy', reason, '') || term('remedy', state, '')}
+      ${term('difference', cause, '') || term('difference', reason)}
+      ${term('remedy', cause, '') || term('remedy', reason, '') || term('remedy', state, '')}
+      ${node ? t('onNode', node) : ''}
       <small>${addresses} ${more && index === groups.size - 1 ? t('moreNodes', more) : ''}</small>
       ${message ? html`<small lang="en">${message}</small>` : nothing}
     </p>`;

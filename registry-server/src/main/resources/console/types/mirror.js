@@ -2,11 +2,13 @@
 /** @import {Page, Service} from '../types.js' */
 
 /**
- * @typedef {{safe: boolean, reasons: {reason: string, count: number, text: string}[]}} Verdict
+ * @typedef {{reason: string, count: number, text: string, examples?: string[]}} Obstacle
+ * @typedef {{safe: boolean, reasons: Obstacle[], warnings?: Obstacle[], notCompared?: Obstacle[]}} Verdict
  * @typedef {{member: string, state: string, sinceMillis?: number, server?: string, error?: string,
  *   importedInstances: number, exportedInstances: number, retainedInstances: number,
  *   retainedUntilMillis?: number}} MemberLink
- * @typedef {{ip: string, port: number, clusterName: string, state: string, reason: string, message?: string}} Difference
+ * @typedef {{ip: string, port: number, clusterName: string, state: string, reason: string, message?: string,
+ *   cause?: string, node?: string}} Difference
  * @typedef {{service: Service, state: string, sinceMillis?: number, side: string, instancesHere: number,
  *   instancesThere: number, consumersThere: number, differenceCount: number, differences: Difference[],
  *   error?: string}} Compared

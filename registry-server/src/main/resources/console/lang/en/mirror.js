@@ -4,7 +4,6 @@ export default {
   'direction.import': 'Copies instances from {0}, but none to it.',
   'direction.export': 'Copies instances to {0}, but none from it.',
   mirrorScope: 'Only in: {0}.',
-  mirrorNote: 'Configuration is not mirrored, and clients that only read it or only query are not counted.',
   comparedAt: 'The figures below are from {0}.',
 
   safeToMove: 'Safe to move',
@@ -14,7 +13,7 @@ export default {
   keepRunning: 'Keep the other side running',
   safeToSwitchOff: 'The other side can be switched off',
   namespaceMoved: 'This namespace has moved',
-  switchOffLead: 'Nobody is registered or subscribed there. Check that nobody reads configuration there.',
+  switchOffLead: 'Nobody is registered or subscribed there.',
   offForGood: 'If it is switched off for good, remove the setting registry.mirror.servers.',
   'obstacle.no-mirror': 'No mirror is set. The setting registry.mirror.servers starts one.',
   'obstacle.not-mirrored': 'This namespace is not mirrored.',
@@ -34,6 +33,35 @@ export default {
   'obstacle.changed-there': 'Services that an operator changed there: {0}',
   'obstacle.instances-there': 'Instances still registered there: {0}',
   'obstacle.consumers-there': 'Consumers still subscribed there: {0}',
+  'obstacle.entries-unread': 'Namespaces whose entries are not compared yet, or cannot be read: {0}.',
+  'obstacle.entries-missing': 'Entries that are missing here: {0}. Run the import.',
+  'obstacle.entries-stale': 'Entries that have a newer text there: {0}. Run the import.',
+  'obstacle.entries-deleted-there': 'Imported entries that were deleted there: {0}. Delete them here too.',
+  'obstacle.entries-conflicting': 'Entries with conflicting texts: {0}. Publish the right one on both.',
+  'obstacle.persistent-differing': 'Persistent instances whose values differ: {0}.',
+  'obstacle.entries-changed-here':
+    'Entries that were created, edited or deleted only here: {0}. Readers there do not see that.',
+  'obstacle.entries-published':
+    'Entries that Dubbo providers publish: {0}. Export what a moved one adds, or move its consumers first.',
+  'obstacle.persistent-there':
+    'Persistent instances there: {0}. If an application registers one itself, move its consumers first.',
+  'obstacle.persistent-only-here': 'Persistent instances that only this side has: {0}.',
+  'obstacle.persistent-deleted-there':
+    'Imported persistent instances that are gone there: {0}. Delete them here, unless they have moved.',
+  'obstacle.disabled-by-import':
+    'Moved instances that an import has disabled: {0}. Enable those that should get traffic.',
+  'obstacle.entries-denied': "Namespaces whose entries the mirror's user may not read: {0}.",
+  'obstacle.unreadable-nodes': 'Nodes there that cannot be read: {0}.',
+  'obstacle.unlisted-nodes': 'Nodes there that registry.mirror.servers does not name.',
+  'obstacle.uncreated-namespaces': 'Applications in namespaces that were never created in Nacos 3 and are unused here.',
+  'obstacle.older-member':
+    'Entries, persistent values and further nodes: the member that compares has an older version.',
+  'obstacle.publishers': 'Which applications publish entries. Entries are not mirrored, so move their readers first.',
+  'obstacle.readers': 'Clients that only read configuration, or only query.',
+  'obstacle.other-data':
+    'Users, permissions, service settings, beta releases, and entries in namespaces that neither side lists.',
+  checkFirst: 'Check first',
+  notCompared: 'Not compared',
 
   movedOf: 'Services that have moved: {0} of {1}',
   registeredOn: 'Registered',
@@ -68,9 +96,15 @@ export default {
   'difference.left-there': 'The copy there has no original.',
   'difference.copy-disabled': 'Its copy there is disabled.',
   'difference.original-disabled': 'Disabled there only.',
+  'difference.disabled-here': 'Enabled there, but disabled or with weight 0 here.',
+  'difference.drained-there': 'Runs here, but is disabled or has weight 0 there.',
   'remedy.not-imported': 'Run the import command.',
   'remedy.not-exported': 'Register it there too, until its consumers have moved.',
-  'remedy.original-disabled': 'It would get traffic after its move. Run the import command first.',
+  'remedy.original-disabled': 'It gets traffic after its move. Run the import first only if it should stay disabled.',
+  'remedy.disabled-here': 'Enable it here, or disable it there too. A repeated import undoes what it disabled.',
+  'remedy.drained-there': 'Enable it there, with its weight: Nacos keeps such values by address.',
+  'remedy.persistent': 'It is persistent: repeat the import, or make both sides equal by hand.',
+  onNode: 'Not on every node there; seen on {0}.',
   'remedy.changed-there': 'Undo the change there, or make it here instead.',
   'remedy.left-there': 'Nacos lists it for up to 3 minutes after one of its nodes fails.',
 

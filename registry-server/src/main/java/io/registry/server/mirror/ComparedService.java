@@ -8,6 +8,7 @@ import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.Difference.State;
 import io.registry.server.remote.Catalog;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,7 @@ record ComparedService(
     /** The mirror takes up to 3 s, so a difference counts only when this many comparisons in a row have seen it. */
     private static final int LASTS_AFTER = 3;
 
-    /** While these stay, a service has most likely not changed. {@code sizeThere} is -1 if it is not listed there. */
+    /** While these stay, a service has most likely not changed. {@code sizeThere} sums all nodes; -1 if none lists it. */
     record Basis(long revisionHere, int sizeThere) {}
 
     record Seen(Difference difference, long sinceMillis, int times) {
@@ -69,7 +70,7 @@ record ComparedService(
                 read,
                 nowMillis,
                 originals(view.instances()),
-                originals(other.instances()),
+                originals(other.originals().values()),
                 other.consumers(),
                 List.copyOf(seen),
                 null);
@@ -87,7 +88,7 @@ record ComparedService(
         return state == State.UNKNOWN && !allNew ? State.UNKNOWN : State.PENDING;
     }
 
-    private static int originals(List<Instance> instances) {
+    private static int originals(Collection<Instance> instances) {
         return (int) instances.stream()
                 .filter(each -> each.ephemeral() && !MirrorIds.isCopy(each))
                 .count();

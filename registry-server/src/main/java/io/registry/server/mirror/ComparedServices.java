@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * <p><b>Threading</b>: one thread.
  */
 final class ComparedServices {
-    /** Each service takes three calls, or more with several clusters. */
+    /** Each service takes three calls, and more with several nodes or clusters. */
     private static final int CHANGED_MAX = 500;
 
     private static final int IN_TURN_MAX = 25;

@@ -8,12 +8,34 @@ import org.jspecify.annotations.Nullable;
  * An instance that consumers do not see alike on both sides.
  *
  * @param message the words of the side that refused it, if one did
+ * @param node the first node there that shows it, unless all do
  */
 record Difference(
         InstanceKey instance,
         State state,
         Reason reason,
-        @Nullable String message) {
+        @Nullable String message,
+        @Nullable Cause cause,
+        @Nullable String node) {
+
+    Difference on(String address) {
+        return new Difference(instance, state, reason, message, cause, address);
+    }
+
+    /** Says more than state and reason, to which no value can be added: older members would fail to read it. */
+    enum Cause {
+        /** It gets traffic there, but is disabled or has weight 0 here. */
+        DISABLED_HERE,
+        /** The reverse, for an instance that is registered here. Nacos keeps an operator's values by address. */
+        DRAINED_THERE,
+        /** It is persistent on both sides, so the mirror will not make it equal. */
+        PERSISTENT;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
     /** The state of a service, worst first. It is that of its worst lasting difference, if it has one. */
     enum State {

@@ -128,7 +128,9 @@ record Findings(
             State state,
             Reason reason,
             @Nullable String message,
-            long sinceMillis) {
+            long sinceMillis,
+            @Nullable String cause,
+            @Nullable String node) {
 
         static InstanceRow of(ComparedService.Seen seen) {
             Difference found = seen.difference();
@@ -140,7 +142,9 @@ record Findings(
                     found.state(),
                     found.reason(),
                     found.message(),
-                    seen.sinceMillis());
+                    seen.sinceMillis(),
+                    found.cause() == null ? null : found.cause().toString(),
+                    found.node());
         }
     }
 

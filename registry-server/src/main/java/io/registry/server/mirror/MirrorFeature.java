@@ -42,10 +42,11 @@ public final class MirrorFeature implements Feature {
                         made.config(),
                         made::status,
                         node.discovery(),
+                        node.core().local().store()::state,
                         node.members(),
                         node.threads(),
                         node.clock()::wallMillis);
-        report = new ReportRoutes(node.members(), watch);
+        report = new ReportRoutes(node.members(), node.policy(), watch);
     }
 
     @Override

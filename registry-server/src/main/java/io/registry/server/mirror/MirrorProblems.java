@@ -31,8 +31,10 @@ final class MirrorProblems {
             found.accept(Reason.MIRROR_UNREADABLE.warning(servers, Map.of("cause", comparison.error())));
         } else if (link.in(MirrorStatus.State.CURRENT)) {
             comparison.services().stream()
-                    // An operator has meant a change there. It stands only against a move.
+                    // An operator has meant a change there, or a drain here. It stands only against a move.
                     .filter(each -> each.state().isDifference() && each.state() != State.CHANGED_THERE)
+                    .filter(each -> each.lasting().stream()
+                            .anyMatch(seen -> seen.difference().cause() != Difference.Cause.DISABLED_HERE))
                     .forEach(each -> found.accept(differs(each)));
         }
     }

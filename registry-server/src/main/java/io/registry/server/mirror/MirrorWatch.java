@@ -6,6 +6,7 @@ import io.registry.server.core.member.Members;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.feature.Threads;
 import io.registry.server.metrics.Meters;
@@ -50,6 +51,7 @@ final class MirrorWatch {
             MirrorConfig config,
             Supplier<MirrorStatus> status,
             Discovery discovery,
+            Supplier<PersistentState> state,
             Members members,
             Threads threads,
             LongSupplier wallMillis) {
@@ -59,7 +61,7 @@ final class MirrorWatch {
         this.wallMillis = wallMillis;
         thread = threads.scheduler("registry-mirror-compare", 1);
         OtherSide other = new OtherSide(config, threads.serial("registry-mirror-catalog"));
-        comparer = new Comparer(config, discovery, other, status, wallMillis);
+        comparer = new Comparer(config, discovery, state, other, status, wallMillis);
         settings = new ReportRoutes.Settings(
                 config.servers().stream().map(ServerAddress::toString).toList(),
                 config.direction().name().toLowerCase(Locale.ROOT),
@@ -109,11 +111,15 @@ final class MirrorWatch {
     ReportRoutes.Part part(Findings.Query query) {
         Comparer.Comparison latest = comparer.latest();
         String namespace = query.namespace();
+        Remarks remarks =
+                Objects.requireNonNullElse(latest, Comparer.Comparison.NONE).remarks(namespace);
         return new ReportRoutes.Part(
                 settings,
                 link(namespace),
                 latest == null ? null : Findings.of(latest, query),
-                latest != null && namespace != null && latest.omits(namespace));
+                latest != null && namespace != null && latest.omits(namespace),
+                remarks.onMove(),
+                remarks.onSwitchOff());
     }
 
     private MemberLink link(@Nullable String namespace) {

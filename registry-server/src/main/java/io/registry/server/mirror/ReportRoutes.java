@@ -1,5 +1,7 @@
 package io.registry.server.mirror;
 
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
@@ -33,13 +35,19 @@ final class ReportRoutes {
      * What a member with a mirror contributes. Only the one that compares has findings.
      *
      * @param omitted whether the comparison has left out the query's namespace
+     * @param move the verdict by the {@link Remarks} alone; null from an older member
      */
     record Part(
-            Settings settings, MemberLink link, @Nullable Findings findings, boolean omitted) {}
+            Settings settings,
+            MemberLink link,
+            @Nullable Findings findings,
+            boolean omitted,
+            @Nullable Verdict move,
+            @Nullable Verdict switchOff) {}
 
     private record Reply(@Nullable Part part) {}
 
-    private record Report(
+    record Report(
             Verdict move,
             Verdict switchOff,
             @Nullable Settings settings,
@@ -65,10 +73,12 @@ final class ReportRoutes {
                     .orElse(50));
 
     private final Members members;
+    private final AccessPolicy policy;
 
     /** {@code watch} is null on a member without a mirror, which still reports that of the others. */
-    ReportRoutes(Members members, @Nullable MirrorWatch watch) {
+    ReportRoutes(Members members, AccessPolicy policy, @Nullable MirrorWatch watch) {
         this.members = members;
+        this.policy = policy;
         members.handle(REPORT, query -> new Reply(watch == null ? null : watch.part(query)));
     }
 
@@ -103,10 +113,12 @@ final class ReportRoutes {
                 unreachable.add(result.member().http());
             }
         }
-        return RecordJson.success(report(parts, query), unreachable);
+        boolean namesEntries =
+                policy.mayListEntries(call.caller(), Objects.requireNonNullElse(query.namespace(), Resource.ALL));
+        return RecordJson.success(report(parts, query, namesEntries), unreachable);
     }
 
-    private static Report report(List<Part> parts, Findings.Query query) {
+    static Report report(List<Part> parts, Findings.Query query, boolean namesEntries) {
         if (parts.isEmpty()) {
             return new Report(Verdict.NO_MIRROR, Verdict.NO_MIRROR, null, List.of(), null);
         }
@@ -126,9 +138,17 @@ final class ReportRoutes {
         Findings findings =
                 Objects.requireNonNullElseGet(chosen.findings(), () -> Findings.of(Comparer.Comparison.NONE, query));
         List<MemberLink> links = parts.stream().map(Part::link).toList();
+        Remarks ofOlder = Remarks.standing().add(Remark.OLDER_MEMBER);
+        Verdict move = Verdict.onMoving(
+                settings.direction(), links, findings, Objects.requireNonNullElseGet(chosen.move(), ofOlder::onMove));
+        Verdict switchOff = Verdict.onSwitchingOff(
+                query.namespace() == null && !covered.isEmpty(),
+                links,
+                findings,
+                Objects.requireNonNullElseGet(chosen.switchOff(), ofOlder::onSwitchOff));
         return new Report(
-                Verdict.onMoving(settings.direction(), links, findings),
-                Verdict.onSwitchingOff(query.namespace() == null && !covered.isEmpty(), links, findings),
+                namesEntries ? move : move.withoutNamesOfEntries(),
+                namesEntries ? switchOff : switchOff.withoutNamesOfEntries(),
                 // The caller may lack the right to learn of other namespaces.
                 query.namespace() == null
                         ? settings

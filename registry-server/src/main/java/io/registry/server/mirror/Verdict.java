@@ -3,24 +3,72 @@ package io.registry.server.mirror;
 import io.registry.server.mirror.Difference.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Whether a step of the move is safe now, and what stands against it. Part of the API. */
-record Verdict(boolean safe, List<Obstacle> reasons) {
+/**
+ * Whether a step of the move is safe now, and what stands against it. Part of the API, and travels between members.
+ *
+ * @param warnings what only the operator can judge; null if nothing is compared
+ * @param notCompared what {@code safe} says nothing about; null likewise
+ */
+record Verdict(
+        boolean safe,
+        List<Obstacle> reasons,
+        @Nullable List<Obstacle> warnings,
+        @Nullable List<Obstacle> notCompared) {
 
-    static final Verdict NO_MIRROR = new Verdict(
-            false, List.of(new Obstacle("no-mirror", 1, "No member that answers has registry.mirror.servers set.")));
+    static final Verdict NO_MIRROR = unsafe("no-mirror", "No member that answers has registry.mirror.servers set.");
 
-    static final Verdict NOT_MIRRORED = new Verdict(
-            false, List.of(new Obstacle("not-mirrored", 1, "The namespace is not in registry.mirror.namespaces.")));
+    static final Verdict NOT_MIRRORED = unsafe("not-mirrored", "The namespace is not in registry.mirror.namespaces.");
 
-    static final Verdict NO_NAMESPACE = new Verdict(
-            false, List.of(new Obstacle("no-namespace", 1, "No namespace with this id is listed there or used here.")));
+    static final Verdict NO_NAMESPACE =
+            unsafe("no-namespace", "No namespace with this id is listed there or used here.");
 
-    /** @param count of the members, services, instances or consumers that the text names */
-    record Obstacle(String reason, int count, String text) {}
+    /**
+     * One statement of a verdict.
+     *
+     * @param count of the things that the text names
+     * @param examples the names of the first of them, or null
+     */
+    record Obstacle(
+            String reason, int count, String text, @Nullable List<String> examples) {
+        static Obstacle of(String reason, int count, String pattern, List<String> examples) {
+            return new Obstacle(
+                    reason,
+                    count,
+                    pattern.replace("%d", Integer.toString(count)),
+                    examples.isEmpty() ? null : examples);
+        }
+    }
+
+    private static Verdict unsafe(String reason, String text) {
+        return new Verdict(false, List.of(new Obstacle(reason, 1, text, null)), null, null);
+    }
+
+    private Verdict after(List<Obstacle> first) {
+        return new Verdict(
+                safe && first.isEmpty(),
+                Stream.concat(first.stream(), reasons.stream()).toList(),
+                warnings,
+                notCompared);
+    }
+
+    /** For a caller who may not list configuration. */
+    Verdict withoutNamesOfEntries() {
+        return new Verdict(safe, unnamed(reasons), warnings == null ? null : unnamed(warnings), notCompared);
+    }
+
+    private static List<Obstacle> unnamed(List<Obstacle> all) {
+        return all.stream()
+                .map(each -> Remark.isAboutEntries(each.reason)
+                        ? new Obstacle(each.reason, each.count, each.text, null)
+                        : each)
+                .toList();
+    }
 
     /** An application may change sides if every consumer sees every instance, wherever each of them is. */
-    static Verdict onMoving(String direction, List<MemberLink> links, Findings findings) {
+    static Verdict onMoving(String direction, List<MemberLink> links, Findings findings, Verdict byRemarks) {
         List<Obstacle> found = new ArrayList<>();
         addLinks(found, links);
         add(found, "one-way", direction.equals("both") ? 0 : 1, "The mirror copies in one direction only.");
@@ -30,7 +78,7 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
         add(found, findings, State.NOT_EXPORTABLE, "Services with instances that the other side refuses: %d.");
         add(found, findings, State.DIFFERING, "Services whose copies differ from their originals: %d.");
         add(found, findings, State.CHANGED_THERE, "Services with an operator's change that counts only there: %d.");
-        return new Verdict(found.isEmpty(), found);
+        return byRemarks.after(found);
     }
 
     /**
@@ -39,7 +87,7 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
      *
      * @param partial whether the question covers namespaces that are not mirrored
      */
-    static Verdict onSwitchingOff(boolean partial, List<MemberLink> links, Findings findings) {
+    static Verdict onSwitchingOff(boolean partial, List<MemberLink> links, Findings findings, Verdict byRemarks) {
         List<Obstacle> found = new ArrayList<>();
         add(
                 found,
@@ -54,7 +102,7 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
         if (found.isEmpty()) {
             add(found, "rechecking", findings.outdatedServices(), "Services that are being read once more: %d.");
         }
-        return new Verdict(found.isEmpty(), found);
+        return byRemarks.after(found);
     }
 
     private static void addLinks(List<Obstacle> found, List<MemberLink> links) {
@@ -92,7 +140,7 @@ record Verdict(boolean safe, List<Obstacle> reasons) {
 
     private static void add(List<Obstacle> found, String reason, long count, String text) {
         if (count > 0) {
-            found.add(new Obstacle(reason, (int) count, text.replace("%d", Long.toString(count))));
+            found.add(Obstacle.of(reason, (int) count, text, List.of()));
         }
     }
 }

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A run of {@code import} or {@code export} on a thread of its own. Closing it interrupts it. */
-final class TransferRun implements AutoCloseable {
+public final class TransferRun implements AutoCloseable {
 
     private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
     private final CompletableFuture<Integer> status = new CompletableFuture<>();
     private final Thread thread;
 
-    TransferRun(String line, String remotePassword) {
+    public TransferRun(String line, String remotePassword) {
         Map<String, String> environment =
                 Map.of(AdminClient.PASSWORD, Administrator.PASSWORD, "REGISTRY_REMOTE_PASSWORD", remotePassword);
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
@@ -33,7 +33,7 @@ final class TransferRun implements AutoCloseable {
     }
 
     /** Waits for the end, which must have this status, and returns the output. */
-    String ends(int expected) {
+    public String ends(int expected) {
         int actual = status.join();
         assertThat(actual).as(output()).isEqualTo(expected);
         return output();

@@ -2,8 +2,10 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.cli.TransferRun;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -16,7 +18,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,7 +75,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void itFollowsAnApplicationFromThereToHere() {
+    void reportFollowsAMovingApplication() {
         String query = "namespaceId=moving";
         await(here, query, "move: safe", "off: instances-there 2", "orders equal there 0/2");
 
@@ -88,7 +92,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void anOperatorsChangeThereStandsAgainstAMoveButOneHereDoesNot() {
+    void remoteOverrideBlocksAMoveButALocalWeightDoesNot() {
         String query = "namespaceId=changed";
         String override = "admin/ns/override?scope=address&port=80&" + query;
         String orders = override + "&serviceName=orders&ip=127.0.5.1";
@@ -116,7 +120,182 @@ class MirrorReportTest {
     }
 
     @Test
-    void whatIsNotCopiedHasItsReason() {
+    void instanceDisabledOnlyHereBlocksUntilARepeatedImport() {
+        String query = "namespaceId=disabled";
+        String override = "admin/ns/override?scope=address&port=80&serviceName=cart&ip=127.0.5.1&" + query;
+        there.call("PUT", override + "&enabled=false");
+        there.register("cart", "127.0.5.1", "&" + query);
+        runImport("disabled");
+        await(here, query, "move: safe", "off: instances-there 1", "cart equal there 0/1");
+
+        there.call("DELETE", override);
+        await(
+                here,
+                query,
+                "move: missing-here 1",
+                "off: instances-there 1, missing-here 1",
+                "cart missing-here there 0/1 127.0.5.1 disabled-here");
+        runImport("disabled");
+        await(here, query, "move: safe", "off: instances-there 1", "cart equal there 0/1");
+
+        there.call("PUT", override + "&enabled=false");
+        runImport("disabled");
+        there.remove("cart", "127.0.5.1&" + query);
+        here.register("cart", "127.0.5.1", "&" + query);
+        awaitItems(here, query, "/switchOff/warnings", "disabled-by-import 1 disabled/DEFAULT_GROUP/cart 127.0.5.1:80");
+    }
+
+    @Test
+    void persistentInstancesAreComparedByValueAndNamedIfOnlyHere() {
+        String query = "namespaceId=stored";
+        String persistent = "&ephemeral=false&healthy=false&" + query;
+        there.register("db", "127.0.5.1", persistent);
+        there.register("db", "127.0.5.2", persistent);
+        runImport("stored");
+
+        there.remove("db", "127.0.5.2" + persistent);
+        here.register("db", "127.0.5.3", persistent);
+        awaitItems(
+                here,
+                query,
+                "/move/warnings",
+                "persistent-there 1 stored/DEFAULT_GROUP/db 127.0.5.1:80",
+                "persistent-only-here 1 stored/DEFAULT_GROUP/db 127.0.5.3:80",
+                "persistent-deleted-there 1 stored/DEFAULT_GROUP/db 127.0.5.2:80");
+        await(here, query, "move: safe", "off: safe");
+
+        there.register("db", "127.0.5.1", persistent + "&weight=2");
+        await(
+                here,
+                query,
+                "move: differing 1",
+                "off: persistent-differing 1",
+                "db differing none 0/0 127.0.5.1 persistent");
+        there.register("db", "127.0.5.1", persistent + "&enabled=false");
+        await(
+                here,
+                query,
+                "move: changed-there 1",
+                "off: persistent-differing 1",
+                "db changed-there none 0/0 127.0.5.1 persistent");
+    }
+
+    @Test
+    void entriesChangedThereBlockAndThoseChangedHereWarn() {
+        String query = "namespaceId=texts";
+        String entry = "admin/cs/config?groupName=G&" + query + "&dataId=";
+        for (String id : List.of("equal", "stale", "edited", "both", "gone", "removed")) {
+            there.call("POST", entry + id + "&content=v1");
+        }
+        runImport("texts");
+        await(here, query, "move: safe", "off: safe");
+
+        List.of("stale", "both", "new").forEach(id -> there.call("POST", entry + id + "&content=v2"));
+        List.of("edited", "both", "own").forEach(id -> here.call("POST", entry + id + "&content=v3"));
+        there.call("DELETE", entry + "gone");
+        here.call("DELETE", entry + "removed");
+
+        for (String reasons : List.of("/move/reasons", "/switchOff/reasons")) {
+            awaitItems(
+                    here,
+                    query,
+                    reasons,
+                    "entries-missing 1 texts/G/new",
+                    "entries-stale 1 texts/G/stale",
+                    "entries-deleted-there 1 texts/G/gone",
+                    "entries-conflicting 1 texts/G/both");
+        }
+        awaitItems(here, query, "/move/warnings", "entries-changed-here 3 texts/G/edited texts/G/own texts/G/removed");
+        assertThat(here.reader("naming", "texts:*:naming/*")
+                        .get(REPORT + "?" + query)
+                        .toString())
+                .contains("entries-stale")
+                .doesNotContain("texts/G");
+
+        here.call("DELETE", entry + "gone");
+        there.call("POST", entry + "both&content=v3");
+        startImport("texts").ends(1);
+        await(here, query, "move: safe", "off: safe");
+    }
+
+    @Test
+    void entriesThatDubboPublishesWarnButDoNotBlock() {
+        String query = "namespaceId=dubbo";
+        String mapping = "admin/cs/config?" + query + "&groupName=mapping&dataId=demo.Greeter&content=";
+        String definition = "admin/cs/config?" + query + "&groupName=dubbo&dataId=demo.Greeter:::provider:a&content=";
+        there.call("POST", mapping + "a");
+        there.call("POST", definition + "pid1");
+        runImport("dubbo");
+
+        there.call("POST", definition + "pid2");
+        here.call("POST", definition + "pid3");
+        here.call("POST", mapping + "a,b");
+
+        awaitItems(
+                here,
+                query,
+                "/move/warnings",
+                "entries-changed-here 1 dubbo/mapping/demo.Greeter",
+                "entries-published 1 dubbo/mapping/demo.Greeter");
+        await(here, query, "move: safe", "off: safe");
+        awaitItems(here, query, "/move/notCompared", "publishers 1", "other-data 1");
+    }
+
+    private void runImport(String namespace) {
+        startImport(namespace).ends(0);
+    }
+
+    private TransferRun startImport(String namespace) {
+        String sides = " --from=" + there.server().address() + " --server="
+                + here.server().address();
+        return new TransferRun(
+                "import --only=entries,services --namespaces=" + namespace + sides, Administrator.PASSWORD);
+    }
+
+    @Test
+    void everyNacosNodeIsComparedAndGapsAreNamed() {
+        try (Nacos nacos = Nacos.open(StandIn.Version.V3, 2, Duration.ofMillis(20));
+                TestServer server = TestServer.start(nacos.mirrorOptions(2, QUICK));
+                Application moved = Application.at(server.port())) {
+            StandIn standIn = nacos.staged();
+            AdminApi api = AdminApi.of(server);
+            standIn.update("cart", "127.0.5.1", 0, true);
+            moved.register("cart", "127.0.5.1");
+            await(api, "", "move: changed-there 1", "off: safe", "cart changed-there here 1/0 127.0.5.1 drained-there");
+            standIn.expireUpdates();
+            moved.register("cart", "127.0.5.1", "127.0.5.2");
+            await(api, "", "move: safe", "off: safe", "cart equal here 2/0");
+
+            standIn.limitReplication(0);
+            moved.register("cart", "127.0.5.1", "127.0.5.3");
+            await(
+                    api,
+                    "",
+                    "move: missing-there 1",
+                    "off: safe",
+                    "cart missing-there here 2/0 127.0.5.3 not-copied 127.0.5.2 left-there");
+            String connected = api.get(REPORT).at("/links/0/server").asString();
+            CutProxy behind = nacos.link().get(nacos.link().get(0).address().equals(connected) ? 1 : 0);
+            assertThat(api.values(REPORT, "node")).containsOnly(behind.address());
+
+            standIn.refuseEntries(500);
+            behind.cut();
+            await(api, "", "move: entries-unread 1", "off: entries-unread 1", "cart equal here 2/0");
+            standIn.refuseEntries(403);
+            await(api, "", "move: safe", "off: safe", "cart equal here 2/0");
+            assertThat(api.get(REPORT).at("/switchOff/notCompared").findValuesAsString("reason"))
+                    .containsExactly(
+                            "entries-denied",
+                            "unreadable-nodes",
+                            "unlisted-nodes",
+                            "uncreated-namespaces",
+                            "readers",
+                            "other-data");
+        }
+    }
+
+    @Test
+    void uncopiedInstanceHasAReason() {
         await(
                 here,
                 "namespaceId=refused",
@@ -126,12 +305,12 @@ class MirrorReportTest {
     }
 
     @Test
-    void aNamespaceThatNobodyHasIsNotSafe() {
+    void unknownNamespaceIsNotSafe() {
         await(here, "namespaceId=typo", "move: no-namespace 1", "off: no-namespace 1");
     }
 
     @Test
-    void aPersistentInstanceHereIsMissingForAConsumerThere() {
+    void persistentInstanceHereIsMissingForAConsumerThere() {
         here.register("ledger", "127.0.5.1", "&ephemeral=false");
         there.register("ledger", "127.0.5.1", "&ephemeral=false");
         here.register("ledger", "127.0.5.2", "&ephemeral=false");
@@ -148,7 +327,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void aCopyWithoutAnOriginalDiffers() {
+    void copyWithoutAnOriginalDiffers() {
         try (Application stray = Application.at(there.server().port())) {
             stray.register("stray", List.of(Application.instance("127.0.5.1").put("instanceId", "mirror:stray")));
 
@@ -162,7 +341,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void aServiceShowsItsDnsNameAndWhatCameOverEureka() {
+    void serviceShowsItsDnsNameAndWhatCameOverEureka() {
         String instance = """
                 {"instance":{"instanceId":"till-1","app":"TILL","hostName":"127.0.5.1","ipAddr":"127.0.5.1",
                 "vipAddress":"till","port":{"$":80,"@enabled":"true"}}}""";
@@ -182,7 +361,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void copiesAreShownAsSuch() {
+    void catalogMarksCopies() {
         awaitShown();
         String orders = "?namespaceId=shown&serviceName=orders";
 
@@ -216,7 +395,7 @@ class MirrorReportTest {
     }
 
     @Test
-    void aUserGetsTheReportOfANamespaceThatTheyMayRead() {
+    void userGetsTheReportOfANamespaceThatTheyMayRead() {
         awaitShown();
         AdminApi team = here.reader("team", "shown:*:naming/*");
 
@@ -263,13 +442,13 @@ class MirrorReportTest {
     }
 
     @Test
-    void besideNacos2() {
+    void reportFollowsAMoveFromNacos2() {
         besideNacos(StandIn.Version.V2);
     }
 
     @Test
     @Tag("long")
-    void besideNacos3() {
+    void reportFollowsAMoveFromNacos3() {
         besideNacos(StandIn.Version.V3);
     }
 
@@ -357,12 +536,36 @@ class MirrorReportTest {
     }
 
     private static void await(AdminApi api, String query, String... expected) {
+        await(api, query, MirrorReportTest::lines, expected);
+    }
+
+    /** Waits for a list of a verdict, with reason, count and examples of each item. */
+    private static void awaitItems(AdminApi api, String query, String list, String... expected) {
+        await(
+                api,
+                query,
+                report -> report.at(list)
+                        .valueStream()
+                        .map(MirrorReportTest::item)
+                        .toList(),
+                expected);
+    }
+
+    private static String item(JsonNode item) {
+        return Stream.concat(
+                        Stream.of(item.path("reason"), item.path("count")),
+                        item.path("examples").valueStream())
+                .map(JsonNode::asString)
+                .collect(Collectors.joining(" "));
+    }
+
+    private static void await(AdminApi api, String query, Function<JsonNode, List<String>> read, String... expected) {
         String path = REPORT + "?" + query;
         try {
-            Await.until(path, AdminApi.WAIT, () -> lines(api.get(path)).equals(List.of(expected)));
+            Await.until(path, AdminApi.WAIT, () -> read.apply(api.get(path)).equals(List.of(expected)));
         } catch (AssertionError e) {
             JsonNode report = api.get(path);
-            throw new AssertionError(lines(report) + " is not " + List.of(expected) + ": " + report, e);
+            throw new AssertionError(read.apply(report) + " is not " + List.of(expected) + ": " + report, e);
         }
     }
 
@@ -383,7 +586,7 @@ class MirrorReportTest {
             }
             for (JsonNode each : row.path("differences")) {
                 line.append(" " + each.path("ip").asString() + " "
-                        + each.path("reason").asString());
+                        + each.path(each.has("cause") ? "cause" : "reason").asString());
             }
             lines.add(line.toString());
         }

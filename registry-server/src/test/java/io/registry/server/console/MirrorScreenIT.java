@@ -13,12 +13,14 @@ import org.junit.jupiter.api.Test;
 class MirrorScreenIT extends BrowserSuite {
 
     @Test
-    void theScreenLeadsThroughAMove() throws IOException {
+    void screenLeadsThroughAMove() throws IOException {
         AdminApi there = AdminApi.of(closedAfterAll(TestServer.start()));
         AdminApi here = AdminApi.of(closedAfterAll(TestServer.start(MirrorReportTest.beside(there.server()))));
         there.register("orders", "127.0.5.1", "");
         there.register("database", "127.0.5.2", "&ephemeral=false");
         here.register("payments", "127.0.5.3", "");
+        String entry = "admin/cs/config?groupName=G&dataId=shop.properties&content=a";
+        there.call("POST", entry);
         Application gateway = closedAfterAll(Application.connect(there, "gateway", "127.0.5.4"))
                 .subscribe("orders", "");
         Tab tab = openSharedTab(here.server(), "services");
@@ -36,6 +38,8 @@ class MirrorScreenIT extends BrowserSuite {
         tab.page().locator(".menu a:has-text('Mirror')").click();
         tab.sees("Not safe to move").sees("Services that have moved: 1 of 2");
         tab.seesRow("database", "Run the import command.").seesRow("gateway", "127.0.5.4");
+        tab.sees("Entries that are missing here: 1").sees("public/G/shop.properties");
+        tab.sees("Persistent instances there: 1").sees("Clients that only read configuration");
         for (String language : List.of("中文", "English")) {
             tab.page().getByText(language).click();
             assertThat(tab.page().getByText(language)).hasCount(0);
@@ -48,6 +52,7 @@ class MirrorScreenIT extends BrowserSuite {
         assertThat(tab.row("payments")).hasCount(0);
 
         here.register("database", "127.0.5.2", "&ephemeral=false");
+        here.call("POST", entry);
         tab.sees("Safe to move").sees("Keep the other side running");
         there.remove("orders", "127.0.5.1");
         gateway.close();

@@ -68,7 +68,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void changesCrossOverAndNoCopyComesBack() {
+    void changesAreCopiedBothWaysWithoutALoop() {
         registerOnBothSides();
 
         here.register(service, List.of(instance("127.0.4.1").put("weight", 2.0)));
@@ -85,7 +85,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void applicationsThatDieLeaveNoGhosts() {
+    void disconnectedApplicationsLeaveNoCopies() {
         try (Application ours = Application.at(server.port());
                 Application theirs = Application.at(nacos)) {
             ours.register(service, "127.0.4.1");
@@ -97,7 +97,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void aRestartedNodeMakesNoHoleAndItsLingeringCopiesDoNotComeBack() {
+    void nodeRestartKeepsImportsAndStaleCopiesAreNotImported() {
         StandIn standIn = nacos.staged();
         there.register(service, "127.0.5.1", "127.0.5.2");
         here.await(service, "copy of 127.0.5.1", "copy of 127.0.5.2");
@@ -125,7 +125,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void anInstanceThatNacosRefusesAffectsOnlyItself() {
+    void instanceThatNacosRefusesAffectsOnlyItself() {
         registerOnBothSides();
         there.forget();
 
@@ -205,7 +205,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void theProtectionThresholdThereMakesNoCopyHealthy() {
+    void protectionThresholdThereMakesNoCopyHealthy() {
         registerOnBothSides();
         nacos.protect(service, 0.9);
 
@@ -217,7 +217,7 @@ class BesideNacosTest {
     }
 
     @Test
-    void aCutLinkKeepsTheImportsAndCatchesUpAfterwards() {
+    void cutLinkKeepsTheImportsAndCatchesUpAfterwards() {
         registerOnBothSides();
         here.forget();
 

@@ -30,7 +30,7 @@ class ComparedServicesTest {
     private long nowMillis;
 
     @Test
-    void aFailureOfAllServicesCountsAfterThreeRounds() {
+    void failureOfAllServicesCountsAfterThreeRounds() {
         readAll();
         list(SERVICES, 0, 0);
         differences = missing(1);
@@ -41,7 +41,7 @@ class ComparedServicesTest {
     }
 
     @Test
-    void aConsumerThatCameSinceItsTurnIsFoundBeforeTheOtherSideCountsAsEmpty() {
+    void lateConsumerIsFoundBeforeSwitchOff() {
         consumed.add(key(0));
         readAll();
         consumed.clear();
@@ -56,7 +56,7 @@ class ComparedServicesTest {
     }
 
     @Test
-    void whatWasReadDuringARestartThereIsReadAgain() {
+    void servicesReadDuringARemoteRestartAreReadAgain() {
         unsettled = Set.of("public");
         readAll();
         unsettled = Set.of();
@@ -68,7 +68,7 @@ class ComparedServicesTest {
     }
 
     @Test
-    void aServiceThatGrewThereIsOutdatedUntilItIsRead() {
+    void serviceThatGrewThereIsOutdatedUntilItIsRead() {
         readAll();
         list(600, 0, 2);
 
@@ -79,7 +79,7 @@ class ComparedServicesTest {
     }
 
     @Test
-    void servicesThatAlwaysChangeDoNotKeepTheOthersFromTheirTurn() {
+    void busyServicesDoNotStarveOthers() {
         readAll();
         consumed.add(key(SERVICES - 1));
         readsMax = 100;
@@ -93,7 +93,7 @@ class ComparedServicesTest {
     }
 
     @Test
-    void aServiceThatAlwaysHasAChangeOnItsWayIsPending() {
+    void constantlyChangingServiceIsPending() {
         list(1, 0, 1);
         differences = missing(1);
         rounds(1);
@@ -129,7 +129,7 @@ class ComparedServicesTest {
     private void read(ComparedService due) {
         ServiceKey key = due.key();
         OtherSide.Service there = new OtherSide.Service(
-                List.of(), consumed.contains(key) ? List.of(new Catalog.Subscriber("shop", "127.0.0.1")) : List.of());
+                Map.of(), consumed.contains(key) ? List.of(new Catalog.Subscriber("shop", "127.0.0.1")) : List.of());
         nowMillis++;
         services.put(due.next(
                 Objects.requireNonNull(listed.get(key)), ServiceView.absent(key), there, differences, nowMillis));
@@ -137,7 +137,7 @@ class ComparedServicesTest {
 
     private static List<Difference> missing(int port) {
         InstanceKey instance = new Instance("", "127.0.0.1", port, 1, true, true, true, "DEFAULT", Map.of()).key();
-        return List.of(new Difference(instance, State.MISSING_THERE, Difference.Reason.NOT_COPIED, null));
+        return List.of(new Difference(instance, State.MISSING_THERE, Difference.Reason.NOT_COPIED, null, null, null));
     }
 
     private static ServiceKey key(int number) {

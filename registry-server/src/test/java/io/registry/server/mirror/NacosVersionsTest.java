@@ -18,7 +18,7 @@ class NacosVersionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void findsWhatIsThereAndLeavesNoGhostOnEitherSide(StandIn.Version version) {
+    void mirrorImportsExistingServicesAndLeavesNoStaleCopies(StandIn.Version version) {
         String service = "orders-" + UUID.randomUUID();
         try (Nacos nacos = Nacos.open(version, 1, StandIn.GATHER);
                 Application there = Application.at(nacos)) {

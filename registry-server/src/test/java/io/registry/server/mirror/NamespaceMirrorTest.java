@@ -46,7 +46,7 @@ class NamespaceMirrorTest {
     private long nowMillis;
 
     @Test
-    void aResponseDoesNotReplaceAPushThatOvertookIt() {
+    void responseDoesNotReplaceAPushThatOvertookIt() {
         connect();
 
         push(list(false, FIRST, SECOND));
@@ -56,7 +56,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void theHealthOfAProtectedListIsAskedForAndALateAnswerIsIgnored() {
+    void protectedListQueriesHealthAndIgnoresLateAnswers() {
         connect();
 
         answer(list(true, FIRST, SECOND));
@@ -72,7 +72,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void itIsCurrentOnlyOnceEveryListHasComeAndSettled() {
+    void linkIsCurrentOnlyAfterAllListsHaveSettled() {
         connect();
         there.asked.remove().failed().accept(new RegistryException(ErrorCode.NOT_READY, "starting"));
 
@@ -90,7 +90,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void aServiceThatARestartedSideDoesNotListYetKeepsItsCopiesUntilSettled() {
+    void serviceUnlistedAfterARestartKeepsCopiesUntilSettled() {
         connect();
         answer(list(false, FIRST));
 
@@ -108,7 +108,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void exportsAreWrittenOnceForEachConnectionWhateverComesBack() {
+    void exportsAreWrittenOncePerConnection() {
         here.registered = List.of(OURS);
         connect();
         answer(list(false, copies(OURS).get(0).with(7, true, Map.of())));
@@ -123,7 +123,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void afterAPauseNothingIsExportedUntilTheMemberHasCaughtUp() {
+    void pausedMemberExportsNothingUntilCaughtUp() {
         here.registered = List.of(OURS, FIRST);
         here.behind = true;
         connect();
@@ -137,7 +137,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void anAddressOfBothSidesIsWithdrawnThereUntilItsProviderHasLeft() {
+    void duplicateAddressIsWithdrawnWhileHealthyRemotely() {
         here.registered = List.of(OURS);
         connect();
         answer(list(false, OURS));
@@ -173,7 +173,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
-    void aListBeyondTheBoundIsReportedAndCountsAsACut() {
+    void listBeyondTheBoundIsReportedAndCountsAsACut() {
         connect();
         answer(list(false, FIRST));
 

@@ -31,7 +31,7 @@ class ServiceExportTest {
     private long nowMillis;
 
     @Test
-    void anUnchangedListIsNotSentAgain() {
+    void unchangedListIsNotSentAgain() {
         assertThat(send(instances(3))).isEqualTo(1);
 
         nowMillis += Duration.ofDays(1).toMillis();
@@ -41,7 +41,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void aBadInstanceAmongManyIsFoundInFewWritesAndTriedAgainLater() {
+    void badInstanceAmongManyIsFoundInFewWritesAndTriedAgainLater() {
         acceptable = batch -> batch.stream().noneMatch(each -> each.port() == 700);
 
         assertThat(send(instances(1_000))).isLessThan(40);
@@ -59,7 +59,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void aLimitOnTheBatchIsFilledWithoutTryingEveryFurtherInstance() {
+    void limitOnTheBatchIsFilledWithoutTryingEveryFurtherInstance() {
         acceptable = batch -> batch.size() <= 100;
 
         assertThat(send(instances(1_000))).isLessThan(2 * ServiceExport.REJECTIONS_IN_A_ROW);
@@ -80,7 +80,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void aBatchStaysSmallEnoughToBePushed() {
+    void batchStaysSmallEnoughToBePushed() {
         Map<String, String> metadata = Map.of("text", "x".repeat(8_000));
 
         send(instances(1_100).stream().map(each -> each.with(1, true, metadata)).toList());
@@ -100,7 +100,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void aFullServerStillGetsTheWithdrawals() {
+    void fullServerStillGetsTheWithdrawals() {
         send(instances(2));
         export.want(List.of(instance(1), instance(5), instance(6)));
         assertThat(export.next(0)).isNotNull();
@@ -112,7 +112,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void aWithdrawalThatKeepsFailingAsksForANewConnection() {
+    void withdrawalThatKeepsFailingAsksForANewConnection() {
         send(instances(1));
         export.want(List.of());
 
@@ -127,7 +127,7 @@ class ServiceExportTest {
     }
 
     @Test
-    void anAddressOfBothSidesIsExportedOnlyAtFirstAndOnceItHasLeftThere() {
+    void duplicateAddressIsExportedOnlyDuringTheOverlap() {
         Overlap overlap = new Overlap();
         Set<InstanceKey> both = Set.of(instance(0).key());
         long end = Overlap.ALLOWED.toMillis();
@@ -142,7 +142,7 @@ class ServiceExportTest {
 
     /** Lists change while writes are rejected, denied, or applied although they fail. */
     @Test
-    void underRandomFaultsNoGoodInstanceIsTakenAwayAndAllArriveInTheEnd() {
+    void randomFaultsLoseNoValidInstance() {
         for (int seed = 0; seed < 300; seed++) {
             run(seed);
         }

@@ -21,7 +21,7 @@ class ServiceImportTest {
     private final ServiceImport imports = new ServiceImport(Duration.ofMillis(HOLD), Duration.ofMillis(SETTLE));
 
     @Test
-    void aCutKeepsTheCopiesForTheHoldTime() {
+    void cutKeepsTheCopiesForTheHoldTime() {
         list(0, 1, 2);
 
         imports.cut(1_000);
@@ -31,7 +31,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void aNewConnectionRemovesAtOnceOnlyWhatItHasListed() {
+    void newConnectionRemovesAtOnceOnlyWhatItHasListed() {
         list(0, 1, 2, 3);
         imports.cut(0);
 
@@ -43,7 +43,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void aSecondCutDuringSettlingKeepsTheCopiesAgain() {
+    void secondCutDuringSettlingKeepsTheCopiesAgain() {
         list(0, 1);
         imports.cut(0);
         list(1_000);
@@ -54,7 +54,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void aLinkThatNeverSettlesKeepsNoCopyForEver() {
+    void linkThatNeverSettlesKeepsNoCopyForEver() {
         list(0, 1);
 
         for (long now = 0; now < HOLD + SETTLE; now += 5_000) {
@@ -66,7 +66,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void aSharpDropIsBelievedOnlyAfterSettling() {
+    void sharpDropIsAppliedOnlyAfterSettling() {
         list(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
 
         list(1_000, 1, 2, 3, 4);
@@ -76,7 +76,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void theLossOfHalfOrOfASmallServiceIsBelievedAtOnce() {
+    void smallLossIsAppliedAtOnce() {
         list(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10);
 
         list(1, 1, 2, 3, 4, 5);
@@ -86,7 +86,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void aMemberThatKnowsBetterRemovesWhatIsGoneOrChanged() {
+    void retainedCopiesFollowACurrentMember() {
         list(0, 1, 2, 3);
         imports.cut(0);
 
@@ -96,7 +96,7 @@ class ServiceImportTest {
     }
 
     @Test
-    void ofAnAddressThatIsListedTwiceTheHealthyEntryCounts() {
+    void healthyEntryWinsForADuplicateAddress() {
         Instance healthy = copies(1).get(0);
 
         imports.listed(List.of(healthy.withHealthy(false), healthy), null, 0);

@@ -22,7 +22,7 @@ class SpreadTest {
     private final String service = "orders-" + UUID.randomUUID();
 
     @Test
-    void membersLeaveASharedNodeSoThatItsLossMakesNoHole() {
+    void membersSpreadSoThatANodeLossKeepsAllCopies() {
         try (Nacos nacos = Nacos.open(StandIn.Version.V2, 3, Duration.ZERO)) {
             var unused = nacos.staged();
             List<CutProxy> link = nacos.link();

@@ -89,7 +89,7 @@ class TwoServersTest {
     }
 
     @Test
-    void aRejectedInstanceAffectsOnlyItself() {
+    void rejectedInstanceAffectsOnlyItself() {
         Instance wordy = Instance.builder("10.0.1.2", 80)
                 .metadata("text", "x".repeat(2_000))
                 .build();
@@ -102,7 +102,7 @@ class TwoServersTest {
     }
 
     @Test
-    void aLongCutEndsAllCopiesAndTheyReturnWithTheLink() {
+    void longCutEndsAllCopiesAndTheyReturnWithTheLink() {
         try (NamingService ours = client(here, "public");
                 NamingService theirs = client(there, "public")) {
             ours.registerInstance(service, "10.0.1.1", 80);

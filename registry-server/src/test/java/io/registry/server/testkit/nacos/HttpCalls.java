@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP port of a node: its version, the lists of namespaces, services, instances and subscribers, and the threshold. Lists have one page. */
+/** The HTTP port of a node: its version, the lists of namespaces, services, instances and subscribers, and the threshold. Lists have one page, and that of entries is empty. */
 final class HttpCalls implements HttpHandler {
 
     private final StandIn.Version version;
@@ -39,7 +39,8 @@ final class HttpCalls implements HttpHandler {
             byte[] body =
                     Node.JSON.writeValueAsBytes(answer == null ? Map.of("status", unserved, "path", path) : answer);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            exchange.sendResponseHeaders(answer == null ? unserved : 200, body.length);
+            int served = path.contains("/cs/") ? node.entriesStatus() : 200;
+            exchange.sendResponseHeaders(answer == null ? unserved : served, body.length);
             exchange.getResponseBody().write(body);
         }
     }
@@ -78,6 +79,7 @@ final class HttpCalls implements HttpHandler {
                 List<?> subscribers = subscribers(service, service.grouped(), "app");
                 yield Map.of("count", subscribers.size(), "subscribers", subscribers);
             }
+            case "GET /v1/cs/configs" -> Map.of("totalCount", 0, "pageItems", List.of());
             case "PUT /v1/ns/service" -> threshold(service, query);
             default -> null;
         };
@@ -103,6 +105,7 @@ final class HttpCalls implements HttpHandler {
             case "GET /v3/admin/ns/instance/list" ->
                 result(clusters(service).getOrDefault(query.get("clusterName"), List.of()));
             case "GET /v3/admin/ns/service/subscribers" -> page(subscribers(service, service.name(), "appName"));
+            case "GET /v3/admin/cs/config/list" -> page(List.of());
             case "PUT /v3/admin/ns/service" -> result(threshold(service, query));
             default -> null;
         };

@@ -36,6 +36,7 @@ final class Node {
     private final Set<Service> gathering = new HashSet<>();
     private @Nullable Runnable closePorts;
     private int known;
+    private int entriesStatus = 200;
     private long lastRefTime;
 
     Node(StandIn.Version version, Publications publications, ScheduledExecutorService loop, Duration gather) {
@@ -86,6 +87,14 @@ final class Node {
             closePorts = null;
         }
         return orphans;
+    }
+
+    int entriesStatus() {
+        return entriesStatus;
+    }
+
+    void refuseEntries(int status) {
+        entriesStatus = status;
     }
 
     void catchUp() {

@@ -80,6 +80,11 @@ public final class StandIn implements AutoCloseable {
         run(() -> publications.limitReplication(bytes));
     }
 
+    /** Answers the list of configuration entries with this status from now on. */
+    public void refuseEntries(int status) {
+        run(() -> nodes.forEach(node -> node.refuseEntries(status)));
+    }
+
     /** Ends a node at once. The others list what its clients registered for some more time, which is 3 minutes in Nacos. */
     public void kill(int node, Duration linger) {
         run(() -> {
