@@ -1,6 +1,5 @@
 package io.registry.server.http;
 
-import com.fasterxml.jackson.annotation.JsonRawValue;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -10,9 +9,11 @@ import io.registry.server.core.query.Paging;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import tools.jackson.databind.util.RawValue;
 
 /** The JSON of paged lists in the v3 and account APIs, and the size limits of lists. */
 public final class PageBody {
@@ -43,26 +44,28 @@ public final class PageBody {
                 page.totalCount(), page.pageNumber(), page.pagesAvailable(), new EncodedRows<>(page.pageItems(), row));
     }
 
-    /** Rows that had to be encoded to learn their size. {@link RecordJson} copies that JSON. */
+    /** Rows that had to be encoded to learn their size. {@link RecordJson} copies that JSON, one row at a time. */
     private static final class EncodedRows<R> extends AbstractList<R> {
         private final List<R> rows = new ArrayList<>();
-        private final Utf8Json json = new Utf8Json(1024).beginArray();
+        private final List<byte[]> encoded = new ArrayList<>();
 
         <T> EncodedRows(List<T> items, Function<T, R> row) {
+            long bytes = 0;
             for (T item : items) {
-                // The limit is that of the rows, without the separator before each.
-                checkPage(json.size() - rows.size());
+                checkPage(bytes);
                 R converted = row.apply(item);
+                byte[] json = RecordJson.bytes(converted);
                 rows.add(converted);
-                json.rawValue(RecordJson.bytes(converted));
+                encoded.add(json);
+                bytes += json.length;
             }
-            json.endArray();
         }
 
         @JsonValue
-        @JsonRawValue
-        String json() {
-            return new String(json.toBytes(), StandardCharsets.UTF_8);
+        Iterator<RawValue> json() {
+            return encoded.stream()
+                    .map(json -> new RawValue(new String(json, StandardCharsets.UTF_8)))
+                    .iterator();
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -85,10 +86,20 @@ class PageSizeTest {
         AtomicInteger reads = new AtomicInteger();
         Page<String> page = new Paging(1, COUNT).of(Collections.nCopies(COUNT, "订单 \"😀\" \ud83d"));
 
-        byte[] json = RecordJson.bytes(PageBody.rows(page, text -> new CountedRow(text, reads)));
+        byte[] json = RecordJson.success(PageBody.rows(page, text -> new CountedRow(text, reads)))
+                .shared();
 
         assertThat(json).isEqualTo(RecordJson.bytes(page));
         assertThat(reads).hasValue(COUNT);
+    }
+
+    @Test
+    void longResponseKeepsSurrogatePairsAcrossItsBuffers() {
+        String text = "😀x".repeat(20_000);
+
+        byte[] json = RecordJson.success("\ude00" + text + "\ud83d").shared();
+
+        assertThat(json).asString(StandardCharsets.UTF_8).isEqualTo("\"?" + text + "?\"");
     }
 
     record CountedRow(String text, AtomicInteger reads) {
