@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -29,9 +30,11 @@ public final class StatusCommand {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
     private final PrintStream out;
+    private final Map<String, String> environment;
 
-    private StatusCommand(PrintStream out) {
+    private StatusCommand(PrintStream out, Map<String, String> environment) {
         this.out = out;
+        this.environment = environment;
     }
 
     /** Returns whether the arguments begin with this command. */
@@ -41,11 +44,11 @@ public final class StatusCommand {
 
     /** Runs the command, prints to standard output, and returns the exit status. */
     public static int run(String[] args) {
-        return run(args, System.out);
+        return run(args, System.out, System.getenv());
     }
 
-    static int run(String[] args, PrintStream out) {
-        return new StatusCommand(out).status(args);
+    static int run(String[] args, PrintStream out, Map<String, String> environment) {
+        return new StatusCommand(out, environment).status(args);
     }
 
     private int status(String[] args) {
@@ -65,12 +68,25 @@ public final class StatusCommand {
         return 2;
     }
 
-    private static JsonNode problems(AdminClient anonymous) throws IOException, InterruptedException {
+    /** A denied call would itself be a problem, so a password that is set goes first. An open server needs no valid one. */
+    private JsonNode problems(AdminClient anonymous) throws IOException, InterruptedException {
+        String password = environment.getOrDefault(AdminClient.PASSWORD, "");
+        Refusal ofLogin = null;
+        if (!password.isEmpty()) {
+            try {
+                return anonymous.loggedIn(password, StatusCommand::ask);
+            } catch (Refusal e) {
+                ofLogin = e;
+            }
+        }
         try {
             return ask(anonymous);
         } catch (Refusal e) {
             if (!e.isDenial()) {
                 throw e;
+            }
+            if (ofLogin != null) {
+                throw ofLogin;
             }
             return anonymous.loggedIn(anonymous.readPassword(), StatusCommand::ask);
         }

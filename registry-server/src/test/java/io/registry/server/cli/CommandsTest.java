@@ -19,8 +19,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,27 @@ class CommandsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "200, 403, login, nothing is wrong",
+        "403, 200, login anonymous, nothing is wrong",
+        "401, 403, login anonymous, status 401"
+    })
+    void statusTriesAPasswordThatIsSetBeforeACallWithoutLogin(
+            int withLogin, int without, String expected, String printed) throws IOException {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        try (Stub server = new Stub(exchange -> {
+            boolean login = exchange.getRequestHeaders().containsKey("Authorization");
+            calls.add(login ? "login" : "anonymous");
+            RecordedNacos.send(exchange, login ? withLogin : without, "{\"data\":[]}");
+        })) {
+            assertThat(run(Map.of(AdminClient.PASSWORD, "hush"), "status", "--server=" + server.address())
+                            .output())
+                    .contains(printed);
+        }
+        assertThat(String.join(" ", calls)).isEqualTo(expected);
+    }
+
     @Test
     void aServerThatIsDownIsNamed() {
         String address = "127.0.0.1:" + Ports.free();
@@ -173,10 +196,14 @@ class CommandsTest {
     }
 
     private static Ended run(String... args) {
+        return run(Map.of(), args);
+    }
+
+    private static Ended run(Map<String, String> environment, String... args) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         int status = StatusCommand.isMeant(args)
-                ? StatusCommand.run(args, out)
+                ? StatusCommand.run(args, out, environment)
                 : BackupCommand.isMeant(args) ? BackupCommand.run(args, out) : ForceNewClusterCommand.run(args, out);
         return new Ended(status, printed.toString(StandardCharsets.UTF_8).strip());
     }
