@@ -26,11 +26,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The commands {@code import} and {@code export}. The other side is a second server, or the Nacos with login that
@@ -432,6 +436,22 @@ class TransferTest {
     }
 
     @Test
+    @Tag("long")
+    void entriesGoBackFromAClusterWithoutQuorum() {
+        String namespace = there.newNamespace();
+        try (TestCluster cluster = TestCluster.start(2)) {
+            Side survivor = Side.of(cluster.node(0));
+            survivor.publish(namespace, "a", "from here");
+            cluster.node(1).stop();
+
+            String line = "export --namespaces=" + namespace + " --to=" + there.address() + " --server=";
+            assertThat(new TransferRun(line + survivor.address(), there.password()).ends(0))
+                    .contains("marks are not stored");
+        }
+        assertThat(there.text(namespace, "a")).isEqualTo("from here");
+    }
+
+    @Test
     void aRepeatedImportUpdatesItsCopiesAndKeepsEditsAndDeletionsHere() {
         String namespace = there.newNamespace();
         List<String> names = List.of("stale", "edited", "both", "deleted", "gone");
@@ -506,7 +526,7 @@ class TransferTest {
                     there.publish(namespace, "new", "first");
                 }
                 run.awaitOutput("/G/new: copied");
-                assertThat(run.output()).contains("since the source dropped 3 entries there at once");
+                run.awaitOutput("/G/c: deleted at the source; it stays at the target, since the source dropped 3 ");
             }
             here.publish(namespace, "edited", "here");
             try (TransferRun run = importing(source.address(), here.address(), namespace, options)) {
@@ -517,6 +537,89 @@ class TransferTest {
         }
         assertThat(lost).map(name -> here.text(namespace, name)).containsOnly("first");
         assertThat(here.text(namespace, "edited")).isEqualTo("here");
+    }
+
+    @Test
+    void followingRefusesASharpDropThatSpansRounds() throws IOException {
+        String namespace = there.newNamespace();
+        List<String> names = List.of("a", "b", "c", "d", "e");
+        names.forEach(name -> there.publish(namespace, name, "first"));
+        Queue<List<String>> losses = new ConcurrentLinkedQueue<>();
+        try (Stub source = new Stub(exchange -> {
+                    if (exchange.getRequestURI().toString().contains("search=accurate") && !losses.isEmpty()) {
+                        losses.remove().forEach(name -> there.call(there.entry("DELETE", namespace, name)));
+                    }
+                    Stub.forward(exchange, there, body -> body);
+                });
+                TransferRun run =
+                        importing(source.address(), here.address(), namespace, "--follow --interval=1 --overwrite")) {
+            run.awaitOutput("following changes");
+            losses.addAll(List.of(List.of("a", "b"), List.of("c", "d")));
+            run.awaitOutput("/G/d: deleted at the source");
+        }
+        assertThat(names).map(name -> here.text(namespace, name)).containsOnly("first");
+    }
+
+    @Test
+    void followingDoesNotTakeAnotherRunsCopyForAnEdit() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "first");
+        try (TransferRun run = importing(namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+            there.call(there.entry("POST", namespace, "a").with(Map.of("content", "first", "desc", "new")));
+            importing(namespace, "").ends(0);
+            there.publish(namespace, "a", "second");
+            run.awaitOutput("/G/a: ");
+        }
+        assertThat(here.text(namespace, "a")).isEqualTo("second");
+    }
+
+    @Test
+    void aRunStoresMarksWhileItCopiesAndWhenItsSourceFails() throws IOException {
+        String namespace = there.newNamespace();
+        int copied = ImportMark.BATCH_MAX + 10;
+        inParallel(copied + 1, i -> there.publish(namespace, "e" + i, "first"));
+        here.call(Call.of("DELETE", MARKS));
+        AtomicInteger reads = new AtomicInteger();
+        CompletableFuture<Boolean> failure = new CompletableFuture<>();
+        try (Stub source = new Stub(exchange -> {
+                    if (exchange.getRequestURI().toString().contains("dataId=e") && reads.incrementAndGet() > copied) {
+                        failure.join();
+                        RecordedNacos.send(exchange, 503, "stopping");
+                    } else {
+                        Stub.forward(exchange, there, body -> body);
+                    }
+                });
+                TransferRun run = importing(source.address(), here.address(), namespace, "")) {
+            try {
+                Await.until("a batch of marks", WAIT, () -> markCount() >= ImportMark.BATCH_MAX);
+            } finally {
+                failure.complete(true);
+            }
+            run.ends(2);
+        }
+        assertThat(markCount()).as("with that of the namespace").isEqualTo(copied + 1);
+    }
+
+    private int markCount() {
+        return here.call(Call.get(MARKS)).path("totalCount").asInt();
+    }
+
+    @Test
+    void aRevokedRoleStaysRevokedWhenTheSourceLosesAndRegainsItsData() throws IOException {
+        String role = Unique.name("role");
+        String roles = "{\"totalCount\":1,\"pageItems\":[{\"role\":\"%s\",\"username\":\"nacos\"}]}";
+        Map<String, String> answers = new ConcurrentHashMap<>(Map.of("/roles", roles.replace("%s", role)));
+        try (Stub nacos = openNacos(answers)) {
+            String line = "import --only=users --from=" + nacos.address() + " --server=" + here.address();
+            new TransferRun(line, "").ends(0);
+            here.call(Call.of("DELETE", "v3/auth/role").with(Map.of("role", role, "username", "nacos")));
+            answers.put("/roles", roles.replace("%s", "ROLE_ADMIN"));
+            new TransferRun(line, "").ends(0);
+            answers.put("/roles", roles.replace("%s", role));
+
+            assertThat(new TransferRun(line, "").ends(1)).contains(role + " of nacos: deleted at the target");
+        }
     }
 
     @Test
@@ -611,6 +714,22 @@ class TransferTest {
 
         assertThatThrownBy(() -> here.call(Call.of("PUT", MARKS).withJson(Map.of("marks", marks))))
                 .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{'marks':[null]}",
+                "{'marks':[{'item':'a','remote':'b'}]}",
+                "{'marks':[{'item':'','remote':'b','fingerprint':'c'}]}",
+                "{'marks':[{'item':'a','remote':'','fingerprint':'c'}]}"
+            })
+    void incompleteMarksAreRefused(String body) {
+        JsonNode json = JsonMapper.shared().readTree(body.replace('\'', '"'));
+
+        assertThatThrownBy(() -> here.call(Call.of("PUT", MARKS).withJson(json)))
+                .hasMessageContaining("status 400");
     }
 
     @Test

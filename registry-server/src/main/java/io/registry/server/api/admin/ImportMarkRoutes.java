@@ -4,7 +4,6 @@ import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
-import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -55,10 +54,11 @@ final class ImportMarkRoutes {
                 .returns(Page.class, ImportMark.class);
     }
 
+    /** Answers from this member, like the list of entries, so that an export needs no quorum. */
     private Response list(HttpCall call) {
         Paging paging = call.params().get(PAGING);
-        PersistentState state = call.await(log.catchUp().thenApply(current -> store.state()));
-        return RecordJson.success(PageBody.rows(paging.of(state.importMarks().values()), mark -> mark));
+        return RecordJson.success(
+                PageBody.rows(paging.of(store.state().importMarks().values()), mark -> mark));
     }
 
     private Operation setOperation() {
@@ -73,6 +73,9 @@ final class ImportMarkRoutes {
             throw Params.refusal("marks", marks.size() + " items", "at most " + ImportMark.BATCH_MAX);
         }
         for (ImportMark mark : marks) {
+            if (mark.item().isEmpty() || mark.remote().isEmpty()) {
+                throw Params.refusal(mark.item().isEmpty() ? "item" : "remote", "empty", "a name");
+            }
             NodeLimits.checkText("item", mark.item(), ITEM_MAX);
             NodeLimits.checkText("remote", mark.remote(), REMOTE_MAX);
             NodeLimits.checkText("fingerprint", mark.fingerprint(), FINGERPRINT_MAX);

@@ -40,10 +40,14 @@ final class Follower {
     /** The last failure of whatever is failing, so that a repetition is not shown. */
     private final Map<String, String> failures = new HashMap<>();
 
+    /** By namespace, the deletions that wait for a round without further ones. */
+    private final Map<String, Loss> losses = new HashMap<>();
+
     private final Queue<Listed> betaChecks = new ArrayDeque<>();
     private final Set<ConfigKey> betas = new HashSet<>();
     private List<String> notes;
     private long rounds;
+    private long roundOfReload;
 
     Follower(Namespaces namespaces, Entries entries, Consumer<String> log) {
         this.namespaces = namespaces;
@@ -53,6 +57,9 @@ final class Follower {
         this.notes = marks.notes();
         this.log = log;
     }
+
+    /** The entries that the source had when it began to lose some, and those that it lacks. */
+    private record Loss(Set<ConfigKey> before, Set<ConfigKey> gone) {}
 
     private interface Step {
         void run() throws RemoteException, InterruptedException;
@@ -130,17 +137,24 @@ final class Follower {
             betaChecks.addAll(theirs.values());
         }
         Set<ConfigKey> seen = entries.seenIn(namespace);
-        boolean dropped = Entries.isSharpDrop(seen, theirs.keySet());
+        Set<ConfigKey> gone = new HashSet<>(seen);
+        gone.removeAll(theirs.keySet());
+        Loss known =
+                Objects.requireNonNullElseGet(losses.remove(namespace), () -> new Loss(Set.copyOf(seen), Set.of()));
+        // A large deletion spans rounds, and is judged as a whole.
+        boolean losing = options.overwrite() && !known.gone().containsAll(gone);
+        if (losing) {
+            losses.put(namespace, new Loss(known.before(), gone));
+        }
+        boolean dropped = !losing && Entries.isSharpDrop(known.before(), theirs.keySet());
         seen.addAll(theirs.keySet());
-        Set<ConfigKey> keys = new TreeSet<>(seen);
+        Set<ConfigKey> keys = new TreeSet<>(losing ? theirs.keySet() : seen);
         if (dropped) {
             seen.retainAll(theirs.keySet());
         }
         String doubt = !dropped
                 ? ""
-                : theirs.isEmpty()
-                        ? "has no entry left there"
-                        : "dropped " + (keys.size() - seen.size()) + " entries there at once";
+                : theirs.isEmpty() ? "has no entry left there" : "dropped " + gone.size() + " entries there at once";
         for (ConfigKey key : keys) {
             Item item = EntryApi.item(key);
             Listed from = theirs.getOrDefault(key, entries.source().place(key));
@@ -165,6 +179,17 @@ final class Follower {
         entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
     }
 
+    /** What looks like an edit at the target may be the copy of another run, whose mark then shows it. */
+    private Change change(Item item, Values theirs, Values ours) throws RemoteException, InterruptedException {
+        boolean edited = !ours.fingerprint().equals(marks.of(item))
+                && !ours.fingerprint().equals(theirs.fingerprint());
+        if (edited && roundOfReload < rounds) {
+            marks.reload();
+            roundOfReload = rounds;
+        }
+        return marks.change(item, theirs, ours);
+    }
+
     private static String outlines(Listed from, Listed to) {
         return from.outline() + " " + to.outline();
     }
@@ -184,7 +209,7 @@ final class Follower {
         Entry present = entries.target().read(to);
         Values theirs = EntryApi.values(wanted);
         Values ours = EntryApi.values(present);
-        Change change = marks.change(item, theirs, ours);
+        Change change = change(item, theirs, ours);
         if (change == Change.NONE) {
             marks.set(item, theirs);
             return "";

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * The {@link ImportMark}s of this project's server, read once and written in batches. A mark is set after its item is
+ * The {@link ImportMark}s of this project's server, written in batches. A mark is set after its item is
  * written; one that an interruption loses is set by the next run, which finds the item equal. Where the server cannot
  * keep them, they last as long as the command.
  *
@@ -28,6 +30,7 @@ final class Marks {
     private final Options options;
     private final SortedMap<String, ImportMark> marks = new ConcurrentSkipListMap<>();
     private final Map<String, ImportMark> unsaved = new ConcurrentSkipListMap<>();
+    private final Lock saving = new ReentrantLock();
     private volatile boolean loaded;
     private volatile String failure = "";
 
@@ -40,18 +43,29 @@ final class Marks {
     /** Goes on without marks only if the server is too old for them, or the user is not its administrator. */
     void load() throws RemoteException, InterruptedException {
         try {
-            own.list(
+            own
+                    .list(
                             Call.get(PATH),
                             row -> new ImportMark(
                                     Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
                             ImportMark::item)
-                    .forEach(mark -> marks.put(mark.item(), mark));
+                    .stream()
+                    .filter(mark -> !unsaved.containsKey(mark.item()))
+                    .forEach(mark ->
+                            marks.merge(mark.item(), mark, (known, stored) -> applies(stored) ? stored : known));
             loaded = true;
         } catch (RemoteException e) {
             if (e.status() != 404 && !e.isDenial()) {
                 throw e;
             }
             failure = e.isDenial() ? "only the administrator may use them" : own.address() + " is too old for them";
+        }
+    }
+
+    /** Adds the marks that other runs have stored meanwhile. */
+    void reload() throws RemoteException, InterruptedException {
+        if (loaded) {
+            load();
         }
     }
 
@@ -96,8 +110,28 @@ final class Marks {
 
     /** A failure stops no copying: {@link #notes} reports it, and the next call tries again. */
     void save() throws InterruptedException {
+        saving.lockInterruptibly();
         try {
-            while (loaded && !unsaved.isEmpty()) {
+            send(1);
+        } finally {
+            saving.unlock();
+        }
+    }
+
+    /** Bounds what a killed run loses. It waits neither for another thread, nor again for a server that has failed. */
+    void saveFullBatches() throws InterruptedException {
+        if (failure.isEmpty() && saving.tryLock()) {
+            try {
+                send(ImportMark.BATCH_MAX);
+            } finally {
+                saving.unlock();
+            }
+        }
+    }
+
+    private void send(int batchMin) throws InterruptedException {
+        try {
+            while (loaded && unsaved.size() >= batchMin) {
                 List<ImportMark> batch =
                         unsaved.values().stream().limit(ImportMark.BATCH_MAX).toList();
                 own.call(Call.of("PUT", PATH).withJson(Map.of("marks", batch)));

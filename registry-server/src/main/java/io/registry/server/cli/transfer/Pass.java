@@ -227,6 +227,7 @@ final class Pass {
         AtomicInteger count = new AtomicInteger();
         workers.each(items, threads, item -> {
             task.run(item);
+            marks.saveFullBatches();
             int done = count.incrementAndGet();
             if (done % step == 0 || done == total) {
                 out.accept((writes ? "copying " : "comparing ") + kind.many + ": " + done + " of " + total);

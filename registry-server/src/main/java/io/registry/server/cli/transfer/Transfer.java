@@ -38,7 +38,13 @@ public final class Transfer implements AutoCloseable {
     /** Copies, compares and prints the report. Returns whether the target has every item. */
     public boolean run() throws IOException, InterruptedException {
         marks.load();
-        Pass copying = options.dryRun() ? null : walk(true);
+        Pass copying;
+        try {
+            copying = options.dryRun() ? null : walk(true);
+        } catch (IOException e) {
+            marks.save();
+            throw e;
+        }
         Pass comparison = walk(false);
         marks.notes().forEach(comparison::note);
         return new Report(copying, comparison, options).print(out);

@@ -115,7 +115,10 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                         () -> target.call(Call.of("POST", "v3/auth/role").with(row)));
             }
         });
-        ours.remove(Map.of("role", Account.ADMIN_ROLE, "username", Account.ADMINISTRATOR));
+        // Even a server that has lost its data has this one.
+        Map<String, String> builtIn = Map.of("role", Account.ADMIN_ROLE, "username", Account.ADMINISTRATOR);
+        ours.remove(builtIn);
+        theirs.remove(builtIn);
         nameOthers(Item.Kind.ROLE, ours, theirs, Users::role);
     }
 
