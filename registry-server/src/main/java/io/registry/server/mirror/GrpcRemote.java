@@ -114,11 +114,13 @@ final class GrpcRemote implements Remote {
     @Override
     public void start(Listener events) {
         listener = events;
+        login.attach(requests);
         client.start(null);
     }
 
     @Override
     public void close() {
+        login.detach(requests);
         client.close();
         checkConnection();
     }
@@ -153,11 +155,6 @@ final class GrpcRemote implements Remote {
         if (last == null || loop.nowMillis() - last >= RETURN_AFTER.toMillis()) {
             client.tryMove(server);
         }
-    }
-
-    /** Sends the requests that waited for a login. */
-    void resume() {
-        requests.resume();
     }
 
     /** Returns the connected server, or the empty string. */

@@ -2,6 +2,7 @@ package io.registry.server.mirror;
 
 import io.registry.client.access.TokenSource;
 import io.registry.client.http.HttpCaller;
+import io.registry.client.redo.SingleRequests;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Network;
@@ -10,8 +11,10 @@ import io.registry.client.tls.TlsContexts;
 import io.registry.server.codec.UntrustedText;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,7 @@ final class Login {
     private final MirrorConfig config;
     private final HttpCaller http;
     private final TokenSource tokens;
+    private final Set<SingleRequests> senders = new HashSet<>();
 
     Login(ClientRuntime runtime, MirrorConfig config, ServerList servers, @Nullable TlsContexts tls) {
         this.config = config;
@@ -39,6 +43,17 @@ final class Login {
                 config.username(),
                 config.password(),
                 MirrorConfig.APPLICATION);
+        Runnable resume = () -> List.copyOf(senders).forEach(SingleRequests::resume);
+        tokens.onLogin(resume, resume);
+    }
+
+    /** Resumes these requests after each login, until {@link #detach}. */
+    void attach(SingleRequests requests) {
+        senders.add(requests);
+    }
+
+    void detach(SingleRequests requests) {
+        senders.remove(requests);
     }
 
     TokenSource tokens() {

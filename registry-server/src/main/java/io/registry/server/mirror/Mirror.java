@@ -217,7 +217,6 @@ final class Mirror {
         }
         LOG.info("mirror started: {}", config);
         running = true;
-        login.tokens().onLogin(this::resume, this::resume);
         Outcome.ignore(login.tokens().start());
         permanent().forEach(this::link);
         changedAll();
@@ -232,10 +231,6 @@ final class Mirror {
 
     private boolean spreads() {
         return config.exports() && config.servers().size() > 1;
-    }
-
-    private void resume() {
-        links.values().forEach(link -> link.remote().resume());
     }
 
     /** Returns the namespaces that are connected even if they are empty, so that a fault shows at once. */

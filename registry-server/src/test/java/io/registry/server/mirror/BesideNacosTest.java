@@ -44,7 +44,8 @@ class BesideNacosTest {
     static void start() {
         // A fifth of Nacos's delay; MirrorFaultIT has all of it.
         nacos = Nacos.open(StandIn.Version.V2, 2, StandIn.GATHER.dividedBy(5));
-        server = TestServer.start(nacos.mirrorOptions(1, "--registry.mirror.settle=2m"));
+        String login = nacos.isReal() ? "" : " --registry.mirror.username=any --registry.mirror.password=secret";
+        server = TestServer.start(nacos.mirrorOptions(1, ("--registry.mirror.settle=2m" + login).split(" ")));
     }
 
     @AfterAll
@@ -155,6 +156,28 @@ class BesideNacosTest {
 
         there.await(service, "127.0.5.1");
         assertThat(metric(api, "connections_total")).isEqualTo(connections);
+    }
+
+    @Test
+    void exportOutlastsAnExpiredToken() {
+        StandIn standIn = nacos.staged();
+        registerOnBothSides();
+
+        standIn.expireTokens();
+        here.register(service, "127.0.4.2");
+
+        there.await(service, "127.0.5.1", "copy of 127.0.4.2");
+    }
+
+    @Test
+    void accessLogGetsNoToken() {
+        StandIn standIn = nacos.staged();
+        registerOnBothSides();
+
+        assertThat(standIn.accessLog(0))
+                .anyMatch(url -> url.contains("/login"))
+                .anyMatch(url -> url.contains("/ns/"))
+                .noneMatch(url -> url.contains("token-"));
     }
 
     private static String metric(AdminApi api, String name) {

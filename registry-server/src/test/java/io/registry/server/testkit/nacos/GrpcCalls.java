@@ -42,6 +42,10 @@ final class GrpcCalls extends HandlerRegistry {
             public void onMessage(byte[] bytes) {
                 Envelope message = Envelope.decoded(bytes);
                 if (message.type().equals("ConnectionSetupRequest")) {
+                    if (node.isFull()) {
+                        call.close(Status.OK, new Metadata());
+                        return;
+                    }
                     JsonNode setup = Node.JSON.readTree(message.body());
                     Client client = new Client(
                             call,
@@ -96,6 +100,9 @@ final class GrpcCalls extends HandlerRegistry {
         Client client = node.client(address);
         if (client == null) {
             return failure("ErrorResponse", 301, "Connection is unregistered.");
+        }
+        if (!message.headers().getOrDefault("accessToken", node.token()).equals(node.token())) {
+            return failure(response, 403, "token expired!");
         }
         Service service =
                 new Service(text(request, "namespace"), text(request, "groupName"), text(request, "serviceName"));

@@ -32,6 +32,7 @@ final class HttpCalls implements HttpHandler {
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String path = exchange.getRequestURI().getPath().replaceFirst("^/nacos", "");
+            node.accessLog.add(exchange.getRequestURI().toString());
             String call = exchange.getRequestMethod() + " " + path;
             Map<String, String> query = query(exchange);
             Object answer = version == StandIn.Version.V2 ? answerV2(call, query) : answerV3(call, query);
@@ -79,6 +80,8 @@ final class HttpCalls implements HttpHandler {
                 List<?> subscribers = subscribers(service, service.grouped(), "app");
                 yield Map.of("count", subscribers.size(), "subscribers", subscribers);
             }
+            case "POST /v1/auth/login", "POST /v1/auth/users/login" ->
+                Map.of("accessToken", node.token(), "tokenTtl", 18_000);
             case "GET /v1/cs/configs" -> Map.of("totalCount", 0, "pageItems", List.of());
             case "PUT /v1/ns/service" -> threshold(service, query);
             default -> null;

@@ -26,6 +26,9 @@ final class Node {
 
     static final JsonMapper JSON = new JsonMapper();
 
+    /** The URL of each HTTP call. */
+    final Set<String> accessLog = new HashSet<>();
+
     private final int port = Ports.free();
     private final StandIn.Version version;
     private final Publications publications;
@@ -37,6 +40,8 @@ final class Node {
     private @Nullable Runnable closePorts;
     private int known;
     private int entriesStatus = 200;
+    private int clientsMax = Integer.MAX_VALUE;
+    private int expiries;
     private long lastRefTime;
 
     Node(StandIn.Version version, Publications publications, ScheduledExecutorService loop, Duration gather) {
@@ -95,6 +100,22 @@ final class Node {
 
     void refuseEntries(int status) {
         entriesStatus = status;
+    }
+
+    String token() {
+        return "token-" + expiries;
+    }
+
+    void expireToken() {
+        expiries++;
+    }
+
+    void refuseFurtherClients() {
+        clientsMax = clients.size();
+    }
+
+    boolean isFull() {
+        return clients.size() >= clientsMax;
     }
 
     void catchUp() {

@@ -85,6 +85,21 @@ public final class StandIn implements AutoCloseable {
         run(() -> nodes.forEach(node -> node.refuseEntries(status)));
     }
 
+    /** Refuses over gRPC the tokens issued so far. Any login succeeds, and a request needs no token. */
+    public void expireTokens() {
+        run(() -> nodes.forEach(Node::expireToken));
+    }
+
+    /** Returns the distinct URLs that a node was asked for. */
+    public List<String> accessLog(int node) {
+        return call(() -> List.copyOf(nodes.get(node).accessLog));
+    }
+
+    /** Limits a node to as many connections as it has now. */
+    public void refuseFurtherClients(int node) {
+        run(() -> nodes.get(node).refuseFurtherClients());
+    }
+
     /** Ends a node at once. The others list what its clients registered for some more time, which is 3 minutes in Nacos. */
     public void kill(int node, Duration linger) {
         run(() -> {
