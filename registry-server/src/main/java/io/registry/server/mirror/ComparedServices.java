@@ -34,6 +34,8 @@ final class ComparedServices {
     /** The namespaces in which somebody was, or may have been, on the other side after the last round. */
     private Set<String> inUse = Set.of();
 
+    private Set<String> unsettled = Set.of();
+
     /** Takes the services of both sides, and returns those to read, in order. A round may end before it has read all. */
     List<ComparedService> beginRound(Map<ServiceKey, Basis> all) {
         listed = all;
@@ -83,6 +85,7 @@ final class ComparedServices {
                         ? each.withoutBasis()
                         : each);
         inUse = now;
+        this.unsettled = unsettled;
     }
 
     List<ComparedService> thatMatter() {
@@ -95,7 +98,8 @@ final class ComparedServices {
         services.forEach((key, each) -> {
             Basis read = each.basis();
             int size = Objects.requireNonNull(listed.get(key)).sizeThere();
-            if (each.state() != Difference.State.UNKNOWN && (read == null || read.sizeThere() != size)) {
+            if (each.state() != Difference.State.UNKNOWN
+                    && (read == null || read.sizeThere() != size || unsettled.contains(key.namespace()))) {
                 counts.merge(key.namespace(), 1, Integer::sum);
             }
         });

@@ -1,6 +1,7 @@
 package io.registry.server.mirror;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.client.server.ServerAddress;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Discovery;
@@ -9,6 +10,7 @@ import io.registry.server.mirror.ComparedService.Basis;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,11 @@ final class Comparer {
     private ComparedServices services = new ComparedServices();
     private volatile @Nullable Comparison latest;
 
+    /** Those that answered the last round; all before the first. */
+    private Collection<ServerAddress> nodes;
+
+    private long settledMillis;
+
     Comparer(
             MirrorConfig config,
             Discovery discovery,
@@ -102,6 +109,7 @@ final class Comparer {
         this.other = other;
         this.status = status;
         this.wallMillis = wallMillis;
+        this.nodes = config.servers();
         this.entries = new ComparedEntries(other, state, config.compareInterval(), wallMillis);
     }
 
@@ -116,6 +124,7 @@ final class Comparer {
         latest = null;
         entries.forget();
         remarks.clear();
+        nodes = config.servers();
         services = new ComparedServices();
     }
 
@@ -140,10 +149,7 @@ final class Comparer {
                 int size = Objects.requireNonNull(listed.get(key)).sizeThere();
                 services.put(compare(due, size, refusals.getOrDefault(key, List.of())));
             }
-            services.endRound(status.get().links().stream()
-                    .filter(link -> link.state() != MirrorStatus.State.CURRENT)
-                    .map(MirrorStatus.Link::namespace)
-                    .collect(Collectors.toSet()));
+            services.endRound(unsettled(there, listedMillis));
             remarks.keySet().retainAll(listed.keySet());
             latest = new Comparison(
                     listedMillis,
@@ -162,6 +168,21 @@ final class Comparer {
                 LOG.warn("mirror: cannot compare the two sides, will try again: {}", e.getMessage());
             }
         }
+    }
+
+    /** Returns the namespaces whose clients may be reconnecting: those of a lost node do, even if no link used it. */
+    private Set<String> unsettled(OtherSide.Services there, long nowMillis) {
+        if (!there.nodes().containsAll(nodes)) {
+            settledMillis = nowMillis + config.settle().toMillis();
+        }
+        nodes = there.nodes();
+        if (nowMillis < settledMillis) {
+            return there.namespaces();
+        }
+        return status.get().links().stream()
+                .filter(link -> link.state() != MirrorStatus.State.CURRENT)
+                .map(MirrorStatus.Link::namespace)
+                .collect(Collectors.toSet());
     }
 
     /** Compares the entries, and returns the remarks on them and on the services by namespace. */

@@ -32,6 +32,9 @@ final class ExportConnections {
     /** A retired connection withdraws nothing, so it must end even if its services find no other. */
     private static final long HANDOVER_MILLIS_MAX = 30_000;
 
+    /** As long as a silent link takes to count as cut. */
+    private static final long CONNECT_MILLIS_MAX = 10_000;
+
     private final Remote subscriptions;
     private final Totals totals;
     private final LongSupplier nowMillis;
@@ -104,6 +107,12 @@ final class ExportConnections {
         retired.removeIf(Retired::closeIfDue);
     }
 
+    /** Returns whether exports wait in vain for a connection, as when the server is at its limit of clients. */
+    boolean isRefused() {
+        return open.stream()
+                .anyMatch(each -> !each.services.isEmpty() && nowMillis.getAsLong() >= each.connectByMillis);
+    }
+
     /** Ends all connections, and with them the exports. */
     void close() {
         open.forEach(connection -> {
@@ -124,6 +133,7 @@ final class ExportConnections {
 
         final Set<ServiceMirror> waiting = new LinkedHashSet<>();
         long bytes;
+        long connectByMillis = nowMillis.getAsLong() + CONNECT_MILLIS_MAX;
 
         Connection(Remote remote) {
             this.remote = remote;
@@ -140,6 +150,7 @@ final class ExportConnections {
         @Override
         public void connected() {
             totals.connections++;
+            connectByMillis = Long.MAX_VALUE;
             send();
         }
 
@@ -152,6 +163,7 @@ final class ExportConnections {
             services.clear();
             waiting.clear();
             bytes = 0;
+            connectByMillis = nowMillis.getAsLong() + CONNECT_MILLIS_MAX;
         }
     }
 

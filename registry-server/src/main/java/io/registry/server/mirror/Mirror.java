@@ -285,7 +285,11 @@ final class Mirror {
         }
         for (Link link : links.values()) {
             Spread.Place own = link.place(link.mirror().exported());
-            List<ServerAddress> targets = Spread.targets(members.membership().self(), own, others, config.servers());
+            List<ServerAddress> targets = link.mirror().isRefused()
+                    ? config.servers().stream()
+                            .filter(server -> !server.toString().equals(own.server()))
+                            .toList()
+                    : Spread.targets(members.membership().self(), own, others, config.servers());
             if (!targets.isEmpty()) {
                 link.remote().tryMove(targets.get((int) (loop.random() * targets.size())));
             }

@@ -228,6 +228,11 @@ final class NamespaceMirror implements Remote.Listener {
         return services.values().stream().allMatch(ServiceMirror::isComplete);
     }
 
+    /** See {@link ExportConnections#isRefused}. The link is then reported as cut, although imports go on. */
+    boolean isRefused() {
+        return connections.isRefused();
+    }
+
     /** Returns how many copies the other side has accepted. */
     int exported() {
         return services.values().stream()
@@ -267,10 +272,10 @@ final class NamespaceMirror implements Remote.Listener {
         long wallAhead = shared.wallMillis().getAsLong() - shared.nowMillis().getAsLong();
         return new MirrorStatus.Link(
                 namespace,
-                state,
+                isRefused() ? State.CUT : state,
                 sinceWallMillis,
                 server,
-                error,
+                isRefused() ? server + " accepts no further connection for exports" : error,
                 imported,
                 retained,
                 retained == 0 ? 0 : untilMillis + wallAhead,

@@ -44,13 +44,17 @@ final class OtherSide {
     /** A service whose list fills a gRPC message fits. */
     private static final int BODY_BYTES_MAX = 16 << 20;
 
+    /** Nacos loads all texts of a page into its heap, and must answer within the timeout. */
+    private static final int ENTRIES_PER_PAGE = 100;
+
     /**
      * The services of the namespaces that were read.
      *
+     * @param nodes those that answered
      * @param sizes summed over the nodes
      * @param gaps what could not be read
      */
-    record Services(Set<String> namespaces, Map<ServiceKey, Integer> sizes, Remarks gaps) {}
+    record Services(Set<String> namespaces, Set<ServerAddress> nodes, Map<ServiceKey, Integer> sizes, Remarks gaps) {}
 
     /** The instances that each node lists. The consumers are those of all nodes, without mirrors. */
     record Service(Map<String, List<Instance>> byNode, List<Catalog.Subscriber> consumers) {
@@ -116,7 +120,7 @@ final class OtherSide {
         if (config.namespaces().isEmpty() && first().product() == RemoteServer.Product.NACOS_3) {
             gaps.add(Remark.UNCREATED_NAMESPACES);
         }
-        return new Services(namespaces, sizes, gaps);
+        return new Services(namespaces, Set.copyOf(nodes.keySet()), sizes, gaps);
     }
 
     private RemoteServer first() {
@@ -154,7 +158,9 @@ final class OtherSide {
     /** Returns the MD5 of each text. One node is enough, since they share a database. */
     Map<ConfigKey, String> entries(String namespace) throws RemoteException, InterruptedException {
         Map<ConfigKey, String> entries = new HashMap<>();
-        new EntryLists(first()).list(namespace).forEach(row -> entries.putIfAbsent(row.key(), row.md5()));
+        new EntryLists(first(), ENTRIES_PER_PAGE)
+                .list(namespace)
+                .forEach(row -> entries.putIfAbsent(row.key(), row.md5()));
         return entries;
     }
 

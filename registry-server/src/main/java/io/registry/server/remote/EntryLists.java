@@ -9,8 +9,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 
-/** Lists the configuration entries of another server. Nacos 1 and 2 send all texts along. */
-public record EntryLists(RemoteServer server) {
+/**
+ * Lists the configuration entries of another server. Nacos 1 and 2 send all texts along.
+ *
+ * @param pageSize a power of ten
+ */
+public record EntryLists(RemoteServer server, int pageSize) {
+
+    /** Reads each list as one page if it can. */
+    public EntryLists(RemoteServer server) {
+        this(server, RemoteServer.PAGE_SIZE);
+    }
 
     /** @param tenant the namespace as that server spells it */
     public record Row(ConfigKey key, String tenant, String md5, String type, String application) {}
@@ -42,7 +51,7 @@ public record EntryLists(RemoteServer server) {
         Call call = server.speaksV3()
                 ? Call.get("v3/admin/cs/config/list").with("namespaceId", tenant)
                 : Call.get("v1/cs/configs").with("dataId", "").with("group", "").with("tenant", tenant);
-        return server.list(call.with("search", search), this::row, row -> List.of(row.key(), row.tenant()));
+        return server.list(call.with("search", search), pageSize, this::row, row -> List.of(row.key(), row.tenant()));
     }
 
     private Row row(JsonNode row) throws RemoteException {

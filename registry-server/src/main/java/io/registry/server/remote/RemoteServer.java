@@ -26,7 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RemoteServer {
 
     /** Nacos returns all of a list in one page, and only then misses no item that moves between pages. */
-    private static final int PAGE_SIZE = 100_000;
+    static final int PAGE_SIZE = 100_000;
 
     private static final int ITEMS_MAX = 1_000_000;
 
@@ -268,7 +268,13 @@ public final class RemoteServer {
      */
     public <T> List<T> list(Call call, Row<T> row, Function<T, Object> identity)
             throws RemoteException, InterruptedException {
-        int size = PAGE_SIZE;
+        return list(call, PAGE_SIZE, row, identity);
+    }
+
+    /** {@code pageSize} is a power of ten. */
+    <T> List<T> list(Call call, int pageSize, Row<T> row, Function<T, Object> identity)
+            throws RemoteException, InterruptedException {
+        int size = pageSize;
         int attempts = 0;
         while (attempts < LIST_ATTEMPTS) {
             try {

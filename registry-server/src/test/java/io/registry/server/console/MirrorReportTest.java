@@ -266,6 +266,12 @@ class MirrorReportTest {
             moved.register("cart", "127.0.5.1", "127.0.5.2");
             await(api, "", "move: safe", "off: safe", "cart equal here 2/0");
 
+            assertThat(standIn.accessLog(0))
+                    .filteredOn(url -> url.contains("/cs/"))
+                    .singleElement()
+                    .asString()
+                    .containsPattern("pageSize=100\\b");
+
             standIn.limitReplication(0);
             moved.register("cart", "127.0.5.1", "127.0.5.3");
             await(
@@ -291,6 +297,28 @@ class MirrorReportTest {
                             "uncreated-namespaces",
                             "readers",
                             "other-data");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void exportsLeaveAFullNodeAndItsLossDelaysTheSwitchOff() {
+        try (Nacos nacos = Nacos.open(StandIn.Version.V2, 2, Duration.ofMillis(20));
+                TestServer server = TestServer.start(nacos.mirrorOptions(
+                        2, "--registry.mirror.settle=4s", "--registry.mirror.compare-interval=100ms"));
+                Application moved = Application.at(server.port())) {
+            AdminApi api = AdminApi.of(server);
+            await(api, "", "move: safe", "off: safe");
+            int full = api.values(REPORT, "server").contains(nacos.link().get(0).address()) ? 0 : 1;
+
+            nacos.staged().refuseFurtherClients(full);
+            moved.register("cart", "127.0.5.1");
+            api.await(REPORT, "server", nacos.link().get(1 - full).address());
+            await(api, "", "move: safe", "off: safe", "cart equal here 1/0");
+
+            nacos.link().get(full).cut();
+            await(api, "", "move: safe", "off: rechecking 1", "cart equal here 1/0");
+            await(api, "", "move: safe", "off: safe", "cart equal here 1/0");
         }
     }
 

@@ -59,6 +59,7 @@ class ComparedServicesTest {
     void servicesReadDuringARemoteRestartAreReadAgain() {
         unsettled = Set.of("public");
         readAll();
+        assertThat(seemsEmpty()).isFalse();
         unsettled = Set.of();
 
         rounds(1);

@@ -236,6 +236,24 @@ class NamespaceMirrorTest {
         assertThat(there.siblings).isEmpty();
     }
 
+    @Test
+    void linkWithoutAConnectionForExportsIsReportedAsCut() {
+        there.full = true;
+        here.registered = List.of(OURS);
+        connect();
+        answer(list(false));
+
+        pass(Duration.ofSeconds(10));
+        assertThat(mirror.status("a:1", "", any -> {}))
+                .extracting(MirrorStatus.Link::state, MirrorStatus.Link::error)
+                .containsExactly(MirrorStatus.State.CUT, "a:1 accepts no further connection for exports");
+
+        there.full = false;
+        Objects.requireNonNull(there.siblings.get(0).listener).connected();
+        assertThat(mirror.status("a:1", "", any -> {}).state()).isEqualTo(MirrorStatus.State.CURRENT);
+        assertThat(there.written).containsExactly(copies(OURS));
+    }
+
     private void export(ServiceKey service, List<Instance> instances) {
         here.byService.put(service, instances);
         mirror.changedHere(service);
@@ -351,6 +369,7 @@ class NamespaceMirrorTest {
         final List<List<Instance>> written = new ArrayList<>();
         Set<ServiceKey> services = Set.of(ORDERS);
         boolean subscribed;
+        boolean full;
         Set<ServiceKey> denied = Set.of();
         final List<There> siblings = new ArrayList<>();
 
@@ -364,7 +383,7 @@ class NamespaceMirrorTest {
 
         @Override
         public boolean hasRoom() {
-            return true;
+            return listener == null || !there.full;
         }
 
         @Override
@@ -410,6 +429,9 @@ class NamespaceMirrorTest {
         public void start(Listener events) {
             listener = events;
             there.siblings.add(this);
+            if (!there.full) {
+                tasks.add(events::connected);
+            }
         }
 
         @Override
