@@ -60,6 +60,7 @@ class TransferTest {
     private static final String MARKS = "v3/admin/core/import/marks";
     private static final Map<String, String> LASTING = Map.of(
             "ephemeral", "true", "metadata", "preserved.heart.beat.timeout=900000,preserved.ip.delete.timeout=900000");
+    private static final String BETA_ERROR = "{\"code\":500,\"message\":\"query beta data error\",\"data\":null}";
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final String NACOS = System.getProperty("tests.nacos", "");
 
@@ -921,8 +922,25 @@ class TransferTest {
             answers.put("search=blur", list);
 
             run.awaitOutput("beta release of uncreated/G/a: ");
+            answers.put("beta=true", BETA_ERROR);
+            run.awaitOutput("fails to say which entries have a beta release");
         }
         assertThat(here.text("uncreated", "a")).isEqualTo("text");
+    }
+
+    @Test
+    void aFailingQueryForBetaReleasesIsNotedAndCountsAsNone() throws IOException {
+        String entry = "{\"tenant\":\"embedded\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"text\"}";
+        String list = "{\"totalCount\":1,\"pageItems\":[" + entry + "]}";
+        try (Stub nacos =
+                openNacos(Map.of("show=all", entry, "beta=true", BETA_ERROR, "tenant=embedded&search", list))) {
+            assertThat(importing(nacos.address(), here.address(), "embedded", "")
+                            .ends(0))
+                    .contains(
+                            "note: the source fails to say",
+                            "not compared: other namespaces, beta releases",
+                            "has 1 of 1 items");
+        }
     }
 
     @Test

@@ -26,6 +26,8 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
     static final String BETA = "here all clients get the plain text; publish or stop the beta at the source";
+    static final String BETAS_UNKNOWN =
+            "the source fails to say which entries have a beta release; make sure that none has";
 
     private static final int SHARP_DROP_MIN = 3;
 
@@ -117,8 +119,11 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
 
     private void reportBeta(Pass pass, Item beta, Listed entry) throws IOException, InterruptedException {
         pass.attempt(beta, () -> {
-            if (source.hasBeta(entry)) {
+            EntryApi.Beta found = source.beta(entry);
+            if (found == EntryApi.Beta.PRESENT) {
                 pass.leave(beta, BETA);
+            } else if (found == EntryApi.Beta.UNKNOWN) {
+                pass.note(BETAS_UNKNOWN);
             }
         });
     }

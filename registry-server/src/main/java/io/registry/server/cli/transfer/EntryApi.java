@@ -44,6 +44,12 @@ record EntryApi(RemoteServer server) {
         }
     }
 
+    enum Beta {
+        PRESENT,
+        ABSENT,
+        UNKNOWN
+    }
+
     static Item item(ConfigKey key) {
         return new Item(Item.Kind.ENTRY, ImportMark.name(key));
     }
@@ -137,13 +143,22 @@ record EntryApi(RemoteServer server) {
     }
 
     /** Returns whether some clients get another text. */
-    boolean hasBeta(Listed entry) throws RemoteException, InterruptedException {
+    Beta beta(Listed entry) throws RemoteException, InterruptedException {
         if (server.product() == Product.REGISTRY) {
-            return false;
+            return Beta.ABSENT;
         }
-        JsonNode beta = server.find(about(
-                entry, server.speaksV3() ? Call.get(V3 + "/beta") : Call.get(V1).with("beta", true)));
-        return beta != null && beta.isObject();
+        try {
+            JsonNode beta = server.find(about(
+                    entry,
+                    server.speaksV3() ? Call.get(V3 + "/beta") : Call.get(V1).with("beta", true)));
+            return beta != null && beta.isObject() ? Beta.PRESENT : Beta.ABSENT;
+        } catch (RemoteException e) {
+            // A cluster of Nacos 2.5.1 with embedded storage answers every such query with an error in a 200.
+            if (e.status() != 200) {
+                throw e;
+            }
+            return Beta.UNKNOWN;
+        }
     }
 
     /** Publishes an entry, unless its text has changed since it was read as {@code before}. */

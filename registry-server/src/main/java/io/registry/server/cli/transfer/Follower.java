@@ -46,6 +46,7 @@ final class Follower {
     private final Queue<Listed> betaChecks = new ArrayDeque<>();
     private final Set<ConfigKey> betas = new HashSet<>();
     private List<String> notes;
+    private boolean betasUnknown;
     private long rounds;
     private long roundOfReload;
 
@@ -121,7 +122,13 @@ final class Follower {
             Listed entry = betaChecks.remove();
             String name = new Item(Item.Kind.BETA, EntryApi.item(entry.key()).name()).toString();
             attempt(name, () -> {
-                if (!entries.source().hasBeta(entry)) {
+                EntryApi.Beta found = entries.source().beta(entry);
+                if (found == EntryApi.Beta.UNKNOWN) {
+                    if (!betasUnknown) {
+                        log.accept(Entries.BETAS_UNKNOWN);
+                    }
+                    betasUnknown = true;
+                } else if (found == EntryApi.Beta.ABSENT) {
                     betas.remove(entry.key());
                 } else if (betas.add(entry.key())) {
                     log.accept(name + ": " + Entries.BETA);

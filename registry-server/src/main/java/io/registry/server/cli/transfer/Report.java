@@ -87,6 +87,9 @@ record Report(@Nullable Pass copying, Pass comparison, Options options) {
         if (!options.namespaces().isEmpty()) {
             left.add("other namespaces");
         }
+        if (comparison.notes().contains(Entries.BETAS_UNKNOWN)) {
+            left.add(Item.Kind.BETA.many);
+        }
         left.add(options.parts().contains(Options.Part.ENTRIES) ? "tagged texts" : "entries");
         left.add(
                 options.parts().contains(Options.Part.SERVICES) ? "ephemeral instances and their weights" : "services");
