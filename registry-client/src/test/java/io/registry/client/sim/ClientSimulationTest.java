@@ -6,12 +6,14 @@ import io.registry.distro.sim.engine.Seeds;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever happens to the servers, no client loses a live instance, and soon afterwards everything is registered and
  * all consumers know it. No configuration listener goes back to an older text, or misses the last one. One seed gives one run; {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
+@Tag("slow")
 class ClientSimulationTest {
 
     private static final long FIRST = Long.getLong("sim.first", 0);

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed that fails must fail again: the same seed gives the same run, also in another process. */
+@Tag("slow")
 class DeterminismTest {
 
     private static final long[] SEEDS = LongStream.range(0, 10).toArray();

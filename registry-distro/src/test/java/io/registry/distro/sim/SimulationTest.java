@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * nothing goes back in time and nothing that is gone returns. One seed gives one run; {@code -Dsim.first} and
  * {@code -Dsim.count} say which.
  */
+@Tag("slow")
 class SimulationTest {
 
     private static final Logger LOG = System.getLogger(SimulationTest.class.getName());

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever clients do on the HTTP port, probes and diagnosis are answered, and they tell what is short. */
+@Tag("slow")
 class HttpCapacityTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The dashboard and the alert rules use only metrics, labels and label values that a server reports. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class MonitoringFilesTest {
 
     private static final JsonMapper JSON = new JsonMapper();

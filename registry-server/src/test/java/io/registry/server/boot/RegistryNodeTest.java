@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes in this JVM: what they open, replicate, report and leave behind. */
+@Tag("slow")
 class RegistryNodeTest {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the operator reads at a start, and at one that fails. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class StartLinesTest {
 
     @Test

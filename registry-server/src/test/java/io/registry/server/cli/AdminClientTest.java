@@ -8,11 +8,13 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class AdminClientTest {
 
     @Test

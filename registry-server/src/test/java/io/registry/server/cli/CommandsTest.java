@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** The arguments that the commands of the jar take, and what they print when they fail. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class CommandsTest {
 
     private record Ended(int status, String output) {}

@@ -55,6 +55,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dtests.nacos=HOST:PORT} and {@code -Dtests.nacos.password} name; the tests write to it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TransferTest {
 
     private static final String MARKS = "v3/admin/core/import/marks";

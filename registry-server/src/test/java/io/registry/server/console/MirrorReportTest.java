@@ -32,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The mirror's report, beside a second server and beside Nacos. Tests of the shared pair keep apart by namespace. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class MirrorReportTest {
 
     static final String[] QUICK = {"--registry.mirror.settle=0s", "--registry.mirror.compare-interval=100ms"};

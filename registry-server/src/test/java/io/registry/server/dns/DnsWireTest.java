@@ -13,6 +13,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -23,6 +24,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** DNS in a whole server. The package {@code dns} tests its rules. */
+@Tag("slow")
 class DnsWireTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -13,11 +13,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What Eureka's consumers see when all leases of an application expire together. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class EurekaMassLossWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -27,6 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
  * does not happen is shown by a later change, which arrives without it.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class BesideNacosTest {
 
     private static final Duration SOON = Duration.ofMinutes(1);

@@ -25,11 +25,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server that mirrors another server of this project, which requires a login and knows nothing of the mirror. */
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 class TwoServersTest {
 
     private static final String GROUP = ServiceKey.DEFAULT_GROUP;

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two real logs; without one of them there is no majority. */
+@Tag("slow")
 class CatchUpTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Raft log's files stay bounded in bytes, and a disk without room heals. */
+@Tag("slow")
 class DiskBudgetTest {
 
     private static final int MB = 1 << 20;

@@ -27,10 +27,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes that a group of one member refuses; the other node only answers the hello. */
+@Tag("slow")
 class GroupChangesTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

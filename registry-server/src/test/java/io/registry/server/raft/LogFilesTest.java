@@ -15,11 +15,13 @@ import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** What a crash or a bad disk does to the open file of a log that Ratis has written. */
+@Tag("slow")
 class LogFilesTest {
 
     private static final int ENTRIES = 40;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The checks of behaviour in time that concern one node. The display names start with the numbers of the checklist. */
+@Tag("slow")
 class BehaviourTest {
 
     private static final Duration EMPTY_SERVICE_EXPIRY = Duration.ofSeconds(2);

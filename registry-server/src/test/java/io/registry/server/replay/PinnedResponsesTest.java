@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the text of every route's responses with {@code replay/pinned.txt}, so field order, nulls and number formats count.
  * To pin a new route, append its requests to that file without responses: the failure prints the lines to put in their place.
  */
+@Tag("slow")
 class PinnedResponsesTest {
 
     /** Nothing may expire while the script runs, and one lost client must be enough for a hold. */

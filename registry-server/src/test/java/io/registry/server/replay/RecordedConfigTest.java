@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * ones, and its pushes always name the tenant.
  */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class RecordedConfigTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 

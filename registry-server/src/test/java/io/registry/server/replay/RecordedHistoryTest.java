@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
  * {@link #FILLED}, and keeps none of {@link #NOT_STORED}.
  */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class RecordedHistoryTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();

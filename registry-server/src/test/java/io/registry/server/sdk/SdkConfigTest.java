@@ -29,12 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK's configuration service against the real server. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class SdkConfigTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Graceful departure: no consumer calls a provider that has left. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class SdkDepartureTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A list above the client's message limit harms nothing else, and the client knows that it lacks it. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class SdkLargeListTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

@@ -21,11 +21,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What is particular to this client; what all clients do alike is in the contract. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class SdkTest {
 
     private static final Duration SOON = Duration.ofSeconds(5);

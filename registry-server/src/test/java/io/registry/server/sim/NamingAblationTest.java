@@ -7,12 +7,14 @@ import io.registry.server.core.push.PushConfig;
 import io.registry.server.sim.NamingSimulation.Kind;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disables one mechanism at a time and expects the matching check of the simulation to fail. */
+@Tag("slow")
 class NamingAblationTest {
 
     private static final Duration NEVER = Duration.ofDays(1);

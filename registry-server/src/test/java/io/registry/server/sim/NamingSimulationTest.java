@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.sim.NamingSimulation.Kind;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What consumers receive from the core of real servers, whatever happens to these. One seed gives one run;
  * {@code -Dsim.first} and {@code -Dsim.count} select the seeds.
  */
+@Tag("slow")
 class NamingSimulationTest {
 
     private static final Logger LOG = System.getLogger(NamingSimulationTest.class.getName());

@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WellFormedTextsTest {
     private static final String REFUSAL = "content: line 1, column 2: ";
 

@@ -3,6 +3,7 @@ package io.registry.server.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With several forks, Surefire runs JUnit once per class. Only the session's store outlives such a run. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class SharedServerTest {
 
     private final TestServer ofConstructor;

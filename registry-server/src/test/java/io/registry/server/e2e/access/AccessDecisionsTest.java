@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Every way of being denied is counted, and reported or audited, whichever protocol or route it takes. */
+@Tag("slow")
 class AccessDecisionsTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final String PASSWORD = "not-a-real-password";

@@ -8,6 +8,7 @@ import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cross-site requests and DNS rebinding against a node whose clients need no login. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class CrossSiteRequestTest {
 
     private static final String LIST = "GET /nacos/v1/ns/instance/list?serviceName=orders";

@@ -10,9 +10,11 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A starting node may not have loaded its users yet. Callers give up on a 403, so it must answer 503. */
+@Tag("slow")
 class LoginAtStartTest {
 
     @Test

@@ -10,11 +10,13 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.http.HttpResponse;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Logins and tokens on a node without access control. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class OpenAccessTest {
 
     private static final String TOKEN = "a.b.c";

@@ -10,10 +10,12 @@ import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which address the server takes for a caller's behind proxies that are listed without a mask. */
+@Tag("slow")
 class TrustedProxyTest {
 
     private static TestServer server;

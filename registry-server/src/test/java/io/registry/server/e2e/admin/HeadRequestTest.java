@@ -7,12 +7,14 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class HeadRequestTest {
 
     private final TestServer server;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node's metrics, and the switch for Prometheus discovery. */
+@Tag("slow")
 class MetricsTest {
 
     @Test

@@ -13,10 +13,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
 /** A member whose disk is full stops following the Raft log, while the other two go on. */
+@Tag("slow")
 class MemberBehindTest {
 
     private static final Duration SOON = Duration.ofSeconds(90);

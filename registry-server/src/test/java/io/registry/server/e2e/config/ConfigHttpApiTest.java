@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The configuration calls as scripts, consoles and typed clients make them, in each version of the API. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class ConfigHttpApiTest {
     private static final String V1 = "/v1/cs/configs";
     private static final String V2 = "/v2/cs/config";

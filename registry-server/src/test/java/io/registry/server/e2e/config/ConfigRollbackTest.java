@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -21,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Taking changes of configuration entries back over HTTP. Each test has a namespace of its own. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class ConfigRollbackTest {
 
     private static final String HISTORY = "/v3/admin/cs/history";

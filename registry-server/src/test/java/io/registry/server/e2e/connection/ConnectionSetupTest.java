@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gRPC transport, and the setup and end of a connection. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class ConnectionSetupTest {
 
     private static final String EMPTY = "{\"headers\":{},\"module\":\"internal\"}";

@@ -14,6 +14,7 @@ import io.registry.server.testkit.Unique;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * in its own answer type, since clients repeat what was answered with {@code ErrorResponse} four times.
  */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class GrpcErrorPrecedenceTest {
 
     private final SdkConnection fresh;

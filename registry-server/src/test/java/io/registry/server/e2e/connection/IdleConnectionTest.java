@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Probing of idle connections: with short timeouts, and once with the defaults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class IdleConnectionTest {
 
     private static final Duration PROBE_AFTER = Duration.ofSeconds(2);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/2 pings on an otherwise idle connection. */
+@Tag("slow")
 class KeepalivePingTest {
 
     /** Clients ping every six minutes; this is more often than the library allows by itself. */

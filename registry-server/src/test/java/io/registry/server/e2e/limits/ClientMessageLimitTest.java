@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server sends no message that exceeds the limit of its client. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class ClientMessageLimitTest {
 
     private static final int TOO_LARGE = 50_311;

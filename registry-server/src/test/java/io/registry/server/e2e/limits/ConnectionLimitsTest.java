@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * identified themselves. What the check can know it refuses with 300, so that a client tries its next server at once;
  * what only the setup reveals ends the stream, with the reason as its status, and the transport.
  */
+@Tag("slow")
 class ConnectionLimitsTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);

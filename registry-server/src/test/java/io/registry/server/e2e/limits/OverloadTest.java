@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is given more commands than may wait refuses the rest, in the answer's own type, and keeps what it took. */
+@Tag("slow")
 class OverloadTest {
 
     private static final Duration REFUSAL_MAX = Duration.ofSeconds(60);

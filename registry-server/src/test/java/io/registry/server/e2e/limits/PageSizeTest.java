@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A page has the size that was asked for, or is rejected. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class PageSizeTest {
 
     private static final int COUNT = Paging.SIZE_MAX + 1;

@@ -21,9 +21,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node takes at most, where the limits are set low: each refusal names the actual and the expected value. */
+@Tag("slow")
 class RegistrationLimitsTest {
 
     private static final String NO_MORE_SERVICES = "services of this node: 3 (expected: fewer than 3 to add one)";

@@ -15,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits that the transports keep, before a request is one: calls of a connection, headers, bodies. */
+@Tag("slow")
 class TransportLimitsTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>What each client does follows from the seed; how they meet does not. {@code -Dtests.test.seed=N} runs that
  * seed alone.
  */
+@Tag("slow")
 class ConcurrentClientsTest {
 
     private static final int GRPC_CLIENTS = 6;

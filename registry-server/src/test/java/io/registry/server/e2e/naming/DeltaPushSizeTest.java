@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The size of pushes of a large service, with and without deltas. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class DeltaPushSizeTest {
 
     private static final int INSTANCES = 2_000;

@@ -9,6 +9,7 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drains cover all services, so each test has an address that no other user of the shared server has. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class DrainApiTest {
 
     private static final String PATH = "/v3/admin/ns/drain";

@@ -14,9 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections from many addresses that break at once: what consumers are shown of them, and what operators see. */
+@Tag("slow")
 class MassDisconnectTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

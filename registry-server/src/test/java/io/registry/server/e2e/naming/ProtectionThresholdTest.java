@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 /** The protection threshold of a service with few healthy instances. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class ProtectionThresholdTest {
 
     private final String service = Unique.name("svc");

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Requests without a login, as people, scripts and third-party tools send them. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class RequestCompatibilityTest {
 
     private static final String AT = "&ip=127.0.0.9&port=80";

@@ -9,6 +9,7 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.http.HttpResponse;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A text is validated under whichever name or protocol it arrives. */
 @ExtendWith(SharedServer.class)
+@Tag("slow")
 class TextValidationTest {
     private final TestServer server;
     private final AdminHttp http;

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * snapshot. From dd614fd5 on, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
  * history, so that its replay must drop the same versions as that server did.
  */
+@Tag("slow")
 class UpgradeTest {
     private static final String NO_EXPIRY = "--registry.config.history.age=3650d";
     private static final String RELEASED_LOGIN = "Basic "
