@@ -104,8 +104,8 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
         running = true;
         this.startId = startId;
-        thread.execute(
-                () -> write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STARTED, startId, 0))));
+        AuditEntry started = AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STARTED, startId, 0);
+        thread.execute(() -> write(List.of(started)));
     }
 
     /** Records an event, if it is of a kind that is recorded. Never blocks, never fails. */
