@@ -8,7 +8,6 @@ import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.EntryLists;
 import io.registry.server.remote.RemoteException;
@@ -28,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the other side's catalog, which shows what the mirror's subscriptions do not: disabled instances, consumers
@@ -169,11 +167,9 @@ final class OtherSide {
         RemoteServer anonymous = RemoteServer.at(new RemoteServer.Endpoint(http(), base, TIMEOUT, BODY_BYTES_MAX));
         RemoteServer server =
                 config.username().isEmpty() ? anonymous : anonymous.loggedIn(config.username(), config.password());
+        Catalog catalog = new Catalog(server);
         try {
-            JsonNode members = server.call(
-                    Call.get(server.speaksV3() ? "v3/admin/core/cluster/node/list" : "v1/core/cluster/nodes"));
-            knowsAllNodes =
-                    members.isArray() && members.size() <= config.servers().size();
+            knowsAllNodes = catalog.nodeCount() <= config.servers().size();
         } catch (RemoteException e) {
             if (e.isTransient()) {
                 throw e;
@@ -181,7 +177,7 @@ final class OtherSide {
             // Only an administrator may ask. The verdicts then say that there may be further nodes.
             knowsAllNodes = false;
         }
-        return new Catalog(server);
+        return catalog;
     }
 
     private HttpClient http() throws IOException {

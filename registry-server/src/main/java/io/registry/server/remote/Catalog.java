@@ -70,6 +70,12 @@ public record Catalog(RemoteServer server) {
                 .propertyNames());
     }
 
+    /** Returns the size of the server's cluster. This needs the administrator. */
+    public int nodeCount() throws RemoteException, InterruptedException {
+        String path = server.speaksV3() ? "v3/admin/core/cluster/node/list" : "v1/core/cluster/nodes";
+        return array(server.call(Call.get(path))).size();
+    }
+
     /** Returns the services of all groups. */
     public List<Summary> services(String namespace) throws RemoteException, InterruptedException {
         return server.list(
