@@ -50,8 +50,10 @@
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <test.bounds/>
-    <!-- Tests with this tag are left out, unless the profile of that name is on. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Each JVM of the server's tests starts a node. More of them pay only where tests wait, as slow and long ones do. -->
+    <server.forks>3</server.forks>
+    <!-- Tests with these tags are left out, unless the profile of that name is on. -->
+    <excludedGroups>long,slow</excludedGroups>
     <!-- A test that is chosen by name is in only one of the modules that are built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -428,14 +430,27 @@
       </build>
     </profile>
     <profile>
-      <!-- For use while editing: leaves out the seeded simulations, and tests that start a node or a Raft log. -->
-      <id>quick</id>
+      <!-- Adds the tests with this tag. A test that is chosen by name runs without asking for the profile. -->
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>long,slow</excludedGroups>
+        <excludedGroups>long</excludedGroups>
+        <server.forks>5</server.forks>
       </properties>
     </profile>
     <profile>
-      <!-- Only what "mvn test" leaves out: the *IT classes, which start processes. -->
+      <!-- For use while editing: also leaves out the tests that need a running node. -->
+      <id>quick</id>
+      <properties>
+        <excludedGroups>long,slow,node</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the *IT classes, which start processes. -->
       <id>processes</id>
       <build>
         <plugins>
@@ -455,6 +470,7 @@
       <properties>
         <groups>long</groups>
         <excludedGroups/>
+        <server.forks>5</server.forks>
         <test.jit/>
         <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.mirror.minutes=3 -Dtests.token.minutes=4</test.bounds>
       </properties>

@@ -354,8 +354,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Many of these tests wait, for a socket or a disk. -->
-          <forkCount>5</forkCount>
+          <forkCount>${server.forks}</forkCount>
           <!-- Ends with short classes, so that the forks end together. -->
           <runOrder>alphabetical</runOrder>
           <!-- For the compiler only: each client runs in a process of its own. -->

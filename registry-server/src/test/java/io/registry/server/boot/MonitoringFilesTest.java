@@ -35,7 +35,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The dashboard and the alert rules use only metrics, labels and label values that a server reports. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class MonitoringFilesTest {
 
     private static final JsonMapper JSON = new JsonMapper();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
 
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class AdminClientTest {
 
     @Test

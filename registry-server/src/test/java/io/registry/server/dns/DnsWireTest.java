@@ -24,7 +24,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** DNS in a whole server. The package {@code dns} tests its rules. */
-@Tag("slow")
+@Tag("node")
 class DnsWireTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

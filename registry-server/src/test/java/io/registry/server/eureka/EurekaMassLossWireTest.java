@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What Eureka's consumers see when all leases of an application expire together. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class EurekaMassLossWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -39,7 +39,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Eureka's protocol on the ports of a server that requires logins. The recordings have the default group to themselves. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("node")
 class EurekaWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class GrpcRemoteTest {
 
     private static final int PORT_OFFSET = 1000;

@@ -43,7 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** {@code docs/openapi.json} is what the routes declare, and what they declare is what the server does. */
 @ExtendWith(SharedServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("slow")
+@Tag("node")
 class OpenApiTest {
 
     private static final Path FILE = Path.of("../docs/openapi.json");

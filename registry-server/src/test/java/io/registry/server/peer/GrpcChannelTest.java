@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which callers the cluster port accepts, and what unauthenticated connections cost it. */
+@Tag("slow")
 class GrpcChannelTest extends PeerChannelContract {
 
     private static final MethodDescriptor<byte[], byte[]> STREAM = MethodDescriptor.newBuilder(new Bytes(), new Bytes())

@@ -19,6 +19,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /** Members that show each other certificates, made for the test. */
+@Tag("slow")
 class GrpcTlsTest {
 
     @TempDir

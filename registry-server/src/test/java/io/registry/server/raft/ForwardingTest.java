@@ -31,10 +31,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of two members; the other never answers, so there is no leader, and all threads are busy. */
+@Tag("slow")
 class ForwardingTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * ones, and its pushes always name the tenant.
  */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class RecordedConfigTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 

@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
  * {@link #FILLED}, and keeps none of {@link #NOT_STORED}.
  */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class RecordedHistoryTest {
 
     private static final JsonMapper JSON = JsonMapper.shared();

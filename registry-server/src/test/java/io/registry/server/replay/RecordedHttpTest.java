@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  * Replays recorded requests in their order and compares the answers. Each is a test of its own, named by its number in the
  * conformance checklist; a later one may need what an earlier one left.
  */
-@Tag("slow")
+@Tag("node")
 class RecordedHttpTest {
 
     private static final List<String> FIRST_AND_SECOND_API =

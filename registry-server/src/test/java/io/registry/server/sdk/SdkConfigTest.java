@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK's configuration service against the real server. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SdkConfigTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Graceful departure: no consumer calls a provider that has left. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SdkDepartureTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);

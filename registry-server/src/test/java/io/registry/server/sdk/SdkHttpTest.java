@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Everything over HTTP alone: beats, polling, and a server that forgets. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SdkHttpTest {
 
     private static final Duration SOON = Duration.ofSeconds(15);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A list above the client's message limit harms nothing else, and the client knows that it lacks it. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SdkLargeListTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

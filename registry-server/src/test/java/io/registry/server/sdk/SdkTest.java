@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What is particular to this client; what all clients do alike is in the contract. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SdkTest {
 
     private static final Duration SOON = Duration.ofSeconds(5);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With several forks, Surefire runs JUnit once per class. Only the session's store outlives such a run. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class SharedServerTest {
 
     private final TestServer ofConstructor;

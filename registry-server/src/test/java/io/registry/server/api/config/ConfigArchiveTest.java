@@ -40,7 +40,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 
 /** Export and import, with archives as Nacos, people and file managers make them. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ConfigArchiveTest {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cross-site requests and DNS rebinding against a node whose clients need no login. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class CrossSiteRequestTest {
 
     private static final String LIST = "GET /nacos/v1/ns/instance/list?serviceName=orders";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Logins and tokens on a node without access control. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class OpenAccessTest {
 
     private static final String TOKEN = "a.b.c";

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Known attacks on servers of this protocol. */
-@Tag("slow")
+@Tag("node")
 class SecurityTest {
 
     private static final String LIST = "/v1/ns/instance/list?serviceName=orders";

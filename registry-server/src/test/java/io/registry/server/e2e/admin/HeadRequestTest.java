@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class HeadRequestTest {
 
     private final TestServer server;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node's metrics, and the switch for Prometheus discovery. */
-@Tag("slow")
+@Tag("node")
 class MetricsTest {
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration on one member, where no recording shows it. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ConfigClientProtocolTest {
     private final String group = Unique.name("G");
     private final ConfigClient client;

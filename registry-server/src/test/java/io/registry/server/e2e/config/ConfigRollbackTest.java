@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Taking changes of configuration entries back over HTTP. Each test has a namespace of its own. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ConfigRollbackTest {
 
     private static final String HISTORY = "/v3/admin/cs/history";

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The gRPC transport, and the setup and end of a connection. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ConnectionSetupTest {
 
     private static final String EMPTY = "{\"headers\":{},\"module\":\"internal\"}";

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * in its own answer type, since clients repeat what was answered with {@code ErrorResponse} four times.
  */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class GrpcErrorPrecedenceTest {
 
     private final SdkConnection fresh;

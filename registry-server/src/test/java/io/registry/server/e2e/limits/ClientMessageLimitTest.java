@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server sends no message that exceeds the limit of its client. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ClientMessageLimitTest {
 
     private static final int TOO_LARGE = 50_311;

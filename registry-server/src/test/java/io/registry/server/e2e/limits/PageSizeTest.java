@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A page has the size that was asked for, or is rejected. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class PageSizeTest {
 
     private static final int COUNT = Paging.SIZE_MAX + 1;

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Drains cover all services, so each test has an address that no other user of the shared server has. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class DrainApiTest {
 
     private static final String PATH = "/v3/admin/ns/drain";

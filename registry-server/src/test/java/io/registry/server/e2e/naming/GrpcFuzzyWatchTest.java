@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fuzzy watches of services over gRPC. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class GrpcFuzzyWatchTest {
 
     private static final String SYNC = "NamingFuzzyWatchSyncRequest";

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Registration and deregistration over gRPC. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class GrpcRegistrationTest {
 
     private final String service = Unique.name("svc");

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Invalid names and addresses, and those that contain separators, over every protocol. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class NameValidationTest {
 
     private final AdminHttp http;

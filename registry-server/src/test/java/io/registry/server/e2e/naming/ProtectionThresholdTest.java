@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The protection threshold of a service with few healthy instances. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class ProtectionThresholdTest {
 
     private final String service = Unique.name("svc");

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Queries, service lists, subscriptions and pushes over gRPC. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class QueryAndPushTest {
 
     private static final Duration QUIET = Duration.ofMillis(1_500);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A text is validated under whichever name or protocol it arrives. */
 @ExtendWith(SharedServer.class)
-@Tag("slow")
+@Tag("node")
 class TextValidationTest {
     private final TestServer server;
     private final AdminHttp http;

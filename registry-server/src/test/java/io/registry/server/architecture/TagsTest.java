@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Keeps {@code mvn test -Pquick} quick. It reads sources, since importing all test classes would itself be slow. */
-class SlowTagTest {
+class TagsTest {
 
     private static final Pattern STARTS = Pattern.compile(String.join(
             "|",
@@ -21,10 +21,10 @@ class SlowTagTest {
             "LogFixture(\\.|::)(open|launch)",
             "new (GroupFixture|RaftLog)\\("));
 
-    private static final Pattern TAGGED = Pattern.compile("(?m)^@Tag\\(\"(slow|long)\"\\)");
+    private static final Pattern TAGGED = Pattern.compile("(?m)^@Tag\\(\"(node|slow|long)\"\\)");
 
     @Test
-    void classesThatStartANodeOrARaftLogAreTaggedSlow() throws IOException {
+    void classesThatStartANodeOrARaftLogAreTagged() throws IOException {
         List<Path> tagged = new ArrayList<>();
         List<Path> untagged = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
@@ -38,6 +38,6 @@ class SlowTagTest {
         }
 
         assertThat(tagged).hasSizeGreaterThan(40);
-        assertThat(untagged).as("classes that need @Tag(\"slow\")").isEmpty();
+        assertThat(untagged).as("classes that need the tag node or slow").isEmpty();
     }
 }
