@@ -546,6 +546,7 @@ class TransferTest {
         String namespace = there.newNamespace();
         List<String> names = List.of("a", "b", "c", "d", "e");
         names.forEach(name -> there.publish(namespace, name, "first"));
+        there.publish(namespace, "unwanted", "first");
         Queue<List<String>> losses = new ConcurrentLinkedQueue<>();
         try (Stub source = new Stub(exchange -> {
                     if (exchange.getRequestURI().toString().contains("search=accurate") && !losses.isEmpty()) {
@@ -556,9 +557,15 @@ class TransferTest {
                 TransferRun run =
                         importing(source.address(), here.address(), namespace, "--follow --interval=1 --overwrite")) {
             run.awaitOutput("following changes");
-            losses.addAll(List.of(List.of("a", "b"), List.of("c", "d")));
+            here.call(here.entry("DELETE", namespace, "unwanted"));
+            losses.addAll(List.of(List.of("a", "b", "unwanted"), List.of("c", "d")));
             run.awaitOutput("/G/d: deleted at the source");
+
+            there.publish(namespace, "unwanted", "first");
+            there.publish(namespace, "witness", "first");
+            run.awaitOutput("/G/witness: copied");
         }
+        assertThat(here.text(namespace, "unwanted")).isEmpty();
         assertThat(names).map(name -> here.text(namespace, name)).containsOnly("first");
     }
 

@@ -183,7 +183,10 @@ final class Follower {
                 }
             });
         }
-        entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
+        // While entries are vanishing, the source may be losing data that it will get back.
+        if (!losing && !dropped) {
+            entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
+        }
     }
 
     /** What looks like an edit at the target may be the copy of another run, whose mark then shows it. */
