@@ -106,7 +106,15 @@ class ReleaseArchiveIT {
         assertThat(run("tar", "-tvzf", ARCHIVE.toString()).lines())
                 .filteredOn(entry -> entry.startsWith("drwxr-xr-x"))
                 .map(entry -> entry.substring(entry.indexOf(NAME) + NAME.length()))
-                .containsExactlyInAnyOrder("/", "/bin/", "/config/", "/monitoring/", "/systemd/");
+                .containsExactlyInAnyOrder(
+                        "/",
+                        "/bin/",
+                        "/config/",
+                        "/docs/",
+                        "/docs/internals/",
+                        "/docs/reference/",
+                        "/monitoring/",
+                        "/systemd/");
     }
 
     @Test

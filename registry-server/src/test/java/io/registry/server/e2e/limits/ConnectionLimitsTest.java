@@ -17,8 +17,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * How many connections a node takes: in total, of one address, of one application, and of those that have not
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * what only the setup reveals ends the stream, with the reason as its status, and the transport.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConnectionLimitsTest {
 
     private static final Duration SOON = Duration.ofSeconds(10);
@@ -66,7 +70,9 @@ class ConnectionLimitsTest {
         opened.forEach(SdkConnection::close);
     }
 
+    /** First, because it reads the whole log, and Netty may log the abrupt end of the other tests' connections. */
     @Test
+    @Order(1)
     void aFullNodeRefusesAtTheCheckAndAtTheSetup() {
         SdkConnection first = connected(HERE, "a");
         connected(HERE, "a");
