@@ -5,6 +5,7 @@ import jakarta.servlet.ServletException;
 import java.io.IOException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.valves.ValveBase;
+import org.apache.coyote.AbstractProtocol;
 
 /**
  * Replaces Tomcat's bare page for a request that it cannot parse with the likely causes. Tomcat's own message is not
@@ -19,6 +20,8 @@ public final class MalformedRequests extends ValveBase {
             "malformed or oversized request line or headers (expected: a percent-encoded URL, with %20 for a space, %23"
                     + " for # and %25 for %, and long values in a form body; curl --data-urlencode does both)\n");
 
+    private static final Response STOPPING = Response.text(503, "the server is stopping\n");
+
     public MalformedRequests() {
         super(true);
     }
@@ -29,7 +32,10 @@ public final class MalformedRequests extends ValveBase {
         if (response.getStatus() == ADVICE.status() && !request.isAsync() && response.setErrorReported()) {
             response.setSuspended(false);
             response.setAppCommitted(false);
-            ResponseWriter.write(ADVICE, response);
+            // A stopping Tomcat skips the headers, and then blames the request for having no Host.
+            boolean stopping = request.getConnector().getProtocolHandler() instanceof AbstractProtocol<?> protocol
+                    && protocol.isPaused();
+            ResponseWriter.write(stopping ? STOPPING : ADVICE, response);
         } else {
             getNext().invoke(request, response);
         }
