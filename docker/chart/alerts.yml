@@ -1,1 +1,128 @@
-../../docs/alerts.yml
+# Alert rules for Prometheus. Load them with rule_files; each server is a target of the job "registry" at /nacos/actuator/prometheus.
+# For details and remedies, run `bin/registry status`.
+groups:
+  - name: registry
+    rules:
+      - alert: RegistryDown
+        expr: up{job="registry"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer scrapes"
+      - alert: RegistryAbsent
+        expr: absent(up{job="registry"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target in the job registry"
+      - alert: RegistryNoMajority
+        expr: registry_problems{kind="no-majority"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a majority: persistent instances and settings cannot be changed"
+      - alert: RegistryChangesRefused
+        expr: registry_problems{kind="changes-refused"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its Raft log: the disk is full or failing"
+      - alert: RegistryStateStale
+        expr: registry_problems{kind="state-stale"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not follow the Raft log: its configuration and accounts may be out of date"
+      - alert: RegistryOtherCluster
+        expr: registry_problems{kind="other-cluster"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} meets a server of another cluster with the same name: clients may get different data"
+      - alert: RegistryBackup
+        expr: registry_problems{kind="backup"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled backups of {{ $labels.instance }} fail or are overdue"
+      - alert: RegistryNotServing
+        expr: registry_ready == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is not accepting clients"
+      - alert: RegistryMemberDown
+        expr: registry_problems{kind="member-down"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach {{ $value }} other members"
+      - alert: RegistryMembersDiffer
+        expr: registry_problems{kind=~"members-differ|member-behind|records-set-aside"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} and another member list different instances ({{ $labels.kind }})"
+      - alert: RegistryLossHeld
+        expr: registry_loss_guard_held > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} instances were lost at once and are still listed by {{ $labels.instance }}"
+      - alert: RegistrySubscribersBehind
+        expr: registry_problems{kind="subscriber-behind"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} subscribers of {{ $labels.instance }} may have stale lists"
+      - alert: RegistryListTooLarge
+        expr: registry_problems{kind="list-too-large"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The lists of {{ $value }} services are too large for subscribers of {{ $labels.instance }}, which get no changes"
+      - alert: RegistryMirrorLink
+        expr: registry_problems{kind="mirror-link"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The mirror of {{ $labels.instance }} cannot reach or read the other side: its copies will expire"
+      - alert: RegistryMirrorDiffers
+        expr: registry_problems{kind="mirror-differs"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} services have different instances on the two sides of the mirror"
+      - alert: RegistrySwitchedOff
+        expr: registry_problems{kind="switched-off"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "An operator has switched off pushes or health checks on {{ $labels.instance }}, or forced its status"
+      - alert: RegistryAtLimit
+        expr: registry_problems{kind="at-limit"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps running short of connections, threads, buffers or DNS lookups"
+      - alert: RegistryCertificate
+        expr: registry_problems{kind="certificate"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within two weeks, or its replacement is unusable"
+      - alert: RegistryClock
+        expr: registry_problems{kind="clock"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and another member differ by seconds"
+      - alert: RegistryOwnMistakes
+        expr: registry_problems{kind="own-mistakes"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} had internal errors: please report them with its log"
+      - alert: RegistryBusy
+        expr: rate(registry_loop_busy_seconds_total[5m]) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is close to overload"

@@ -31,5 +31,5 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- merge (dict "app" .Release.Name) .Values.alerts.labels | toYaml | nindent 4 }}
 spec:
-  groups: {{- (.Files.Get "alerts.yml" | fromYaml).groups | required "alerts.yml: no rules (expected: a link to docs/alerts.yml, or a copy)" | toYaml | nindent 4 }}
+  groups: {{- (.Files.Get "alerts.yml" | fromYaml).groups | required "alerts.yml: no rules (expected: a copy of docs/alerts.yml)" | toYaml | nindent 4 }}
 {{- end }}

@@ -59,6 +59,17 @@ class ChartTest {
         assertThat(lint.status()).as(lint.out()).isZero();
     }
 
+    /** A link would break in a copy of the chart. */
+    @Test
+    void hasItsOwnCopyOfTheAlertRules() {
+        Path copy = Path.of(CHART, "alerts.yml");
+
+        assertThat(Files.isSymbolicLink(copy)).isFalse();
+        assertThat(copy)
+                .as("run cp docs/alerts.yml docker/chart")
+                .hasSameTextualContentAs(Path.of("../docs/alerts.yml"));
+    }
+
     @Test
     void thePlainManifestIsCurrent() throws Exception {
         assertThat(run("sh", "../docker/render").documents())
