@@ -541,8 +541,9 @@ class TransferTest {
         assertThat(here.text(namespace, "edited")).isEqualTo("here");
     }
 
-    @Test
-    void followingRefusesASharpDropThatSpansRounds() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"--follow --interval=1", "--follow --interval=1 --overwrite"})
+    void followingRefusesASharpDropThatSpansRounds(String options) throws IOException {
         String namespace = there.newNamespace();
         List<String> names = List.of("a", "b", "c", "d", "e");
         names.forEach(name -> there.publish(namespace, name, "first"));
@@ -554,8 +555,7 @@ class TransferTest {
                     }
                     Stub.forward(exchange, there, body -> body);
                 });
-                TransferRun run =
-                        importing(source.address(), here.address(), namespace, "--follow --interval=1 --overwrite")) {
+                TransferRun run = importing(source.address(), here.address(), namespace, options)) {
             run.awaitOutput("following changes");
             here.call(here.entry("DELETE", namespace, "unwanted"));
             losses.addAll(List.of(List.of("a", "b", "unwanted"), List.of("c", "d")));

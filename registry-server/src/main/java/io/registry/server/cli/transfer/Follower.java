@@ -149,7 +149,7 @@ final class Follower {
         Loss known =
                 Objects.requireNonNullElseGet(losses.remove(namespace), () -> new Loss(Set.copyOf(seen), Set.of()));
         // A large deletion spans rounds, and is judged as a whole.
-        boolean losing = options.overwrite() && !known.gone().containsAll(gone);
+        boolean losing = !known.gone().containsAll(gone);
         if (losing) {
             losses.put(namespace, new Loss(known.before(), gone));
         }
