@@ -117,7 +117,7 @@ class ArchitectureTest {
     private static final List<List<String>> LAYERS = List.of(
             List.of("codec", "concurrent", "net", "schema"),
             List.of("core"),
-            List.of("audit", "auth", "diagnostics", "metrics", "storage", "syntax"),
+            List.of("archive", "audit", "auth", "diagnostics", "metrics", "storage", "syntax"),
             List.of("http", "peer", "raft", "remote"),
             List.of("feature"),
             FEATURES.stream().map(ArchitectureTest::folderOf).toList(),

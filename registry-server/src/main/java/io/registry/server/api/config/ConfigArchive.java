@@ -2,6 +2,8 @@ package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.archive.ArchiveLayout;
+import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
@@ -105,8 +107,10 @@ record ConfigArchive(
         List<String> unrecognized = new ArrayList<>();
         unpacked.unwrap(unrecognized);
         boolean described = files.containsKey(ArchiveMetadata.V2.file);
-        Map<String, Map<String, String>> items = ArchiveMetadata.items(take(files, ArchiveMetadata.V2));
-        Map<String, String> applications = ArchiveMetadata.applications(take(files, ArchiveMetadata.V1));
+        Map<String, Map<String, String>> items =
+                ArchiveMetadata.items(take(files, ArchiveMetadata.V2), ConfigArchive::checkEntries);
+        Map<String, String> applications =
+                ArchiveMetadata.applications(take(files, ArchiveMetadata.V1), ConfigArchive::checkEntries);
         items.keySet().forEach(unpacked::addIfClutter);
         checkEntries(files.size());
         Map<ConfigKey, ConfigOperator.Draft> entries = new LinkedHashMap<>();
@@ -285,8 +289,6 @@ record ConfigArchive(
     }
 
     static RegistryException invalid(String what, String found, String expected) {
-        return new RegistryException(
-                ErrorCode.INVALID_PARAMETER,
-                UntrustedText.sanitize(what) + ": " + found + " (expected: " + expected + ")");
+        return ArchiveLayout.invalid(what, found, expected);
     }
 }

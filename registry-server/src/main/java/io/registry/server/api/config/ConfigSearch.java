@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;

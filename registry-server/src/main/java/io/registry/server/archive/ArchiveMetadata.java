@@ -1,4 +1,4 @@
-package io.registry.server.api.config;
+package io.registry.server.archive;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -22,7 +23,7 @@ import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
 
 /** The two files in which Nacos describes the entries of an archive. */
-enum ArchiveMetadata {
+public enum ArchiveMetadata {
     /** A YAML list of all entries with their types, descriptions and tags. Nacos skips unknown fields if they are scalars. */
     V2(".metadata.yml"),
     /** Despite its name not YAML: a line {@code group.dataId.app=name} for each entry that has an application. */
@@ -34,30 +35,27 @@ enum ArchiveMetadata {
     /** The document, its list, an item. */
     private static final int ITEM_DEPTH = 3;
 
-    private static final Set<String> FIELDS =
-            Set.of("group", "dataId", "type", "appName", "desc", "configTags", "encryptedDataKey");
+    private static final List<String> FIELDS =
+            List.of("dataId", "group", "type", "appName", "desc", "configTags", "encryptedDataKey");
 
-    final String file;
+    public final String file;
 
     ArchiveMetadata(String file) {
         this.file = file;
     }
 
-    String write(List<Map.Entry<ConfigKey, ConfigEntry>> entries) {
-        StringBuilder text = new StringBuilder(this == V1 ? "" : entries.isEmpty() ? "metadata: []\n" : "metadata:\n");
+    public String write(List<Map.Entry<ConfigKey, ConfigEntry>> entries) {
+        if (this == V2) {
+            return describe(entries.stream()
+                    .map(each -> fields(each.getKey(), each.getValue()))
+                    .toList());
+        }
+        StringBuilder text = new StringBuilder();
         for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
             ConfigKey key = each.getKey();
             ConfigEntry entry = each.getValue();
-            if (this == V2) {
-                text.append(field("- dataId", key.dataId()))
-                        .append(field("  group", key.group()))
-                        .append(field("  type", entry.type()))
-                        .append(field("  appName", entry.application()))
-                        .append(field("  desc", entry.description()))
-                        .append(field("  configTags", String.join(",", entry.tags())))
-                        .append(field("  encryptedDataKey", entry.encryptedDataKey()));
-            } else if (!entry.encryptedDataKey().isEmpty()) {
-                throw ConfigArchive.invalid(key.toString(), "encrypted", "exportV2=true, which keeps the data key");
+            if (!entry.encryptedDataKey().isEmpty()) {
+                throw ArchiveLayout.invalid(key.toString(), "encrypted", "exportV2=true, which keeps the data key");
             } else if (!entry.application().isEmpty()) {
                 text.append(applicationKey(key))
                         .append('=')
@@ -66,6 +64,28 @@ enum ArchiveMetadata {
             }
         }
         return text.toString();
+    }
+
+    /** Writes {@link #V2} from items as {@link #items} returns them. */
+    public static String describe(List<Map<String, String>> items) {
+        StringBuilder text = new StringBuilder(items.isEmpty() ? "metadata: []\n" : "metadata:\n");
+        for (Map<String, String> item : items) {
+            for (String name : FIELDS) {
+                text.append(field((name.equals("dataId") ? "- " : "  ") + name, item.getOrDefault(name, "")));
+            }
+        }
+        return text.toString();
+    }
+
+    private static Map<String, String> fields(ConfigKey key, ConfigEntry entry) {
+        return Map.of(
+                "dataId", key.dataId(),
+                "group", key.group(),
+                "type", entry.type(),
+                "appName", entry.application(),
+                "desc", entry.description(),
+                "configTags", String.join(",", entry.tags()),
+                "encryptedDataKey", entry.encryptedDataKey());
     }
 
     private static String field(String name, String value) {
@@ -77,28 +97,28 @@ enum ArchiveMetadata {
         return value.isEmpty() ? "" : name + ": \"" + quoted + "\"\n";
     }
 
-    static String applicationKey(ConfigKey key) {
+    public static String applicationKey(ConfigKey key) {
         return key.group() + "." + key.dataId().replaceFirst("\\.([^.]*)$", "~$1") + ".app";
     }
 
     /** Reads {@link #V1}: application names by {@link #applicationKey}. */
-    static Map<String, String> applications(String text) {
+    public static Map<String, String> applications(String text, IntConsumer checkCount) {
         Map<String, String> applications = new HashMap<>();
         text.lines().filter(line -> !line.isBlank()).forEach(line -> {
             String[] sides = line.split("=", 2);
             if (sides.length < 2) {
-                throw ConfigArchive.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
+                throw ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
             }
             applications.put(sides[0].strip(), sides[1].strip());
-            ConfigArchive.checkEntries(applications.size());
+            checkCount.accept(applications.size());
         });
         return applications;
     }
 
     /** Reads {@link #V2}: the fields of each item by {@code group/dataId}. Builds no tree, whose size the sender would choose. */
-    static Map<String, Map<String, String>> items(String text) {
+    public static Map<String, Map<String, String>> items(String text, IntConsumer checkCount) {
         if (text.lines().anyMatch(line -> line.length() > LINE_MAX)) {
-            throw ConfigArchive.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters");
+            throw ArchiveLayout.invalid(V2.file, "a line is too long", "at most " + LINE_MAX + " characters");
         }
         Map<String, Map<String, String>> items = new LinkedHashMap<>();
         try {
@@ -113,17 +133,17 @@ enum ArchiveMetadata {
                             || items.put(item.get("group") + "/" + item.get("dataId"), item) != null) {
                         throw unexpected(event);
                     }
-                    ConfigArchive.checkEntries(items.size());
+                    checkCount.accept(items.size());
                     depth--;
                 }
             }
         } catch (MarkedYAMLException e) {
-            throw ConfigArchive.invalid(
+            throw ArchiveLayout.invalid(
                     V2.file,
                     "line " + (e.getProblemMark().getLine() + 1) + ": " + UntrustedText.sanitize(e.getProblem()),
                     "YAML");
         } catch (YAMLException | IllegalArgumentException e) {
-            throw ConfigArchive.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML");
+            throw ArchiveLayout.invalid(V2.file, UntrustedText.sanitize(String.valueOf(e.getMessage())), "YAML");
         }
         return items;
     }
@@ -143,16 +163,16 @@ enum ArchiveMetadata {
     }
 
     private static RegistryException unexpected(Event event) {
-        return ConfigArchive.invalid(
+        return ArchiveLayout.invalid(
                 V2.file,
                 "line " + (event.getStartMark().getLine() + 1),
                 "one item of plain fields for each entry, with group and dataId");
     }
 
-    /** The library's default limit is below the size of our own largest export. */
+    /** The library's default limit is below the size of our own largest export. Callers bound the text. */
     private static Yaml parser() {
         LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(ConfigArchive.BYTES_MAX);
+        options.setCodePointLimit(Integer.MAX_VALUE);
         return new Yaml(options);
     }
 }

@@ -1,5 +1,7 @@
-package io.registry.server.api.config;
+package io.registry.server.archive;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import java.util.Arrays;
 import java.util.Collection;
@@ -8,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Tells an export from what file managers, systems and repositories add when it is unpacked and packed again. */
-final class ArchiveLayout {
+public final class ArchiveLayout {
     /** What its owner does not see, and would not want to have reported. */
     private static final Pattern CLUTTER = Pattern.compile(
             "(?:^|/)(?:(?:__MACOSX|\\.git|\\.svn|\\.hg|\\.idea|\\.vscode|@eaDir|\\$RECYCLE\\.BIN)/"
@@ -28,17 +30,17 @@ final class ArchiveLayout {
 
     private ArchiveLayout() {}
 
-    static boolean isClutter(String path) {
+    public static boolean isClutter(String path) {
         return CLUTTER.matcher(path).find();
     }
 
     /** Returns whether a file is no entry unless the metadata lists it. */
-    static boolean isCompanion(String path) {
+    public static boolean isCompanion(String path) {
         return COMPANION.matcher(path).find();
     }
 
     /** Returns whether an entry with this path would be taken for something else. */
-    static boolean isAmbiguous(String path) {
+    public static boolean isAmbiguous(String path) {
         return isClutter(path) || isCompanion(path) || isMetadata(path);
     }
 
@@ -47,7 +49,7 @@ final class ArchiveLayout {
     }
 
     /** Returns the directory that holds the groups, with its slash; empty for the top of the archive. */
-    static String root(Collection<String> paths) {
+    public static String root(Collection<String> paths) {
         List<String> described = paths.stream()
                 .filter(ArchiveLayout::isMetadata)
                 .map(ArchiveLayout::directory)
@@ -62,7 +64,7 @@ final class ArchiveLayout {
         String root = described.get(0);
         for (String other : described) {
             if (!other.startsWith(root)) {
-                throw ConfigArchive.invalid(
+                throw invalid(
                         "file",
                         "exports in " + UntrustedText.sanitize(root) + " and " + UntrustedText.sanitize(other),
                         "one export for each import");
@@ -86,7 +88,7 @@ final class ArchiveLayout {
             }
             for (String path : below) {
                 if (directory(path).equals(inner) && CONFIGURATION.matcher(path).find()) {
-                    throw ConfigArchive.invalid(
+                    throw invalid(
                             inner,
                             "has both " + UntrustedText.sanitize(path) + " and "
                                     + UntrustedText.sanitize(deeper.get(0)),
@@ -97,6 +99,12 @@ final class ArchiveLayout {
             below = deeper;
         }
         return root;
+    }
+
+    public static RegistryException invalid(String what, String found, String expected) {
+        return new RegistryException(
+                ErrorCode.INVALID_PARAMETER,
+                UntrustedText.sanitize(what) + ": " + found + " (expected: " + expected + ")");
     }
 
     private static String directory(String path) {
