@@ -8,6 +8,7 @@ export default {
   'problem.state-stale': 'Persistent state is stale',
   'problem.backup': 'Scheduled backups fail',
   'problem.other-cluster': 'Server of another cluster',
+  'problem.service-down': 'Service down',
   'problem.member-down': 'Member down',
   'problem.member-older': 'Member on an older version',
   'problem.members-differ': 'Members differ',
@@ -60,6 +61,15 @@ export default {
   'text.other-cluster':
     '{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get different data.',
   'advice.other-cluster': 'Stop the one whose data is outdated. With an empty data directory it can join again.',
+  'text.no-instances': '{service} has lost all its instances. Subscriptions: {count}.',
+  'advice.no-instances':
+    'Start its providers; its history shows why they left. If it is retired, open the service and delete it.',
+  'text.none-healthy': 'No instance of {service} is healthy. Subscriptions: {count}.',
+  'advice.none-healthy': 'Check that its providers are running, and the network between them and the registry.',
+  'text.out-of-traffic':
+    'Every healthy instance of {service} is drained, disabled or has weight 0. Subscriptions: {count}.',
+  'advice.out-of-traffic':
+    'Put one back into traffic, or start another. If the service is retired, stop them and delete it.',
   'text.unreachable': 'Member {subject} is unreachable. Its clients use the others.',
   'advice.unreachable': 'Start it again. If it will not come back, remove it from the cluster.',
   'text.no-report': '{subject} did not report its problems: {cause}.',

@@ -6,6 +6,7 @@ import io.registry.server.core.LocalState;
 import io.registry.server.core.member.Reason;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
+import io.registry.server.diagnostics.OutageProblems;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.diagnostics.RisingCounter;
@@ -39,6 +40,7 @@ record NodeDiagnostics(
                 new ProblemWatch(local.loop(), local.clock(), base.threads().disk(), address);
         base.addProblems(problems);
         state.addProblems(problems, address);
+        problems.add(new OutageProblems(state.core().outages()));
         problems.add(unhealthy);
         problems.add(denied);
         problems.add(new RisingCounter(

@@ -26,6 +26,7 @@ import io.registry.server.core.command.SwitchOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Members;
+import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.FuzzyServices;
@@ -64,6 +65,7 @@ public record Core(
         Discovery discovery,
         Operators operators,
         SubscriberWait subscriberWait,
+        Outages outages,
         DrainExpiry drainExpiry) {
 
     /**
@@ -112,6 +114,7 @@ public record Core(
         ResponsibleRouter router =
                 new ResponsibleRouter(self, loop, distro, beats, dependencies.members(), local.origins());
         ClientCatalog catalog = new ClientCatalog(clients, services, local.store());
+        Outages outages = new Outages(loop, local.clock(), services, pushes, dependencies.members());
         Operators operators = new Operators(
                 new ConnectionOperator(
                         loop,
@@ -128,7 +131,7 @@ public record Core(
                 new InstanceOperator(
                         beats, router, services, log, local.clock(), local.origins(), acceptance, limits, overrides),
                 router,
-                new ServiceOperator(services, local.store(), log, local.origins(), limits),
+                new ServiceOperator(services, local.store(), log, local.origins(), limits, outages),
                 overrides,
                 new DrainOperator(services, catalog, log, local.clock()),
                 new MassLossOperator(loop, local.protection()),
@@ -168,6 +171,7 @@ public record Core(
                 new Discovery(services, time, local.readiness()),
                 operators,
                 subscriberWait,
+                outages,
                 new DrainExpiry(local.loop(), local.clock(), local.services(), local.store(), dependencies.log()));
     }
 
@@ -183,7 +187,8 @@ public record Core(
      * @param others further subscribers, called after those that push
      */
     public void connect(List<Consumer<RegistryEvent>> others) {
-        List<Consumer<RegistryEvent>> all = new ArrayList<>(List.of(pushes, watches, configListeners, drainExpiry));
+        List<Consumer<RegistryEvent>> all =
+                new ArrayList<>(List.of(pushes, watches, configListeners, drainExpiry, outages));
         all.addAll(others);
         local.events().subscribers(all);
         local.loop().afterEachTurn(local.events()::deliver);

@@ -184,6 +184,19 @@ public final class ProblemWatch {
         return Stream.concat(Stream.of(stuck.since(since)), now.stream()).toList();
     }
 
+    /** Returns the worst severity of a kind: 0 for none, 1 for a notice, 2 for a warning and 3 if it is critical. */
+    public int level(Problem.Kind kind) {
+        return now().stream()
+                .filter(problem -> problem.kind() == kind)
+                .mapToInt(problem -> switch (problem.severity()) {
+                    case NOTICE -> 1;
+                    case WARNING -> 2;
+                    case CRITICAL -> 3;
+                })
+                .max()
+                .orElse(0);
+    }
+
     /** Counts the listed problems of a kind, so at most {@value #OF_A_KIND_MAX}. */
     public int count(Problem.Kind kind) {
         return (int) now().stream().filter(problem -> problem.kind() == kind).count();

@@ -166,6 +166,10 @@ public final class CoreFixture {
 
     /** Connects a client whose pushes are kept. */
     public Receiver connect(String id) {
+        return connect(operators, id);
+    }
+
+    public static Receiver connect(Operators operators, String id) {
         Receiver receiver = new Receiver(new ClientId(id));
         operators
                 .connections()

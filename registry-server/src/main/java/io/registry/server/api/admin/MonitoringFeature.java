@@ -11,6 +11,7 @@ import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
+import io.registry.server.metrics.OutageMeters;
 import io.registry.server.metrics.PushMetrics;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -73,10 +74,17 @@ public final class MonitoringFeature implements Feature {
     }
 
     @Override
+    public void serving() {
+        node.core().outages().start();
+    }
+
+    @Override
     public void meters(Meters meters) {
         for (Problem.Kind kind : Problem.Kind.values()) {
             meters.gauge("registry.problems", () -> problems.count(kind), "kind", kind.externalName());
+            meters.gauge("registry.problem.severity", () -> problems.level(kind), "kind", kind.externalName());
         }
+        OutageMeters.bind(node.core().outages(), meters);
         AuditLog audit = node.audit();
         meters.counter("registry.flight.recorder.entries", audit::recorded);
         meters.counters("registry.flight.recorder.dropped", "reason", audit.dropped());

@@ -7,6 +7,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.Origins;
+import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.HealthCheck;
@@ -38,14 +39,21 @@ public final class ServiceOperator {
     private final PersistentLog log;
     private final Origins origins;
     private final NodeLimits limits;
+    private final Outages outages;
 
     public ServiceOperator(
-            ServiceManager services, PersistentStore store, PersistentLog log, Origins origins, NodeLimits limits) {
+            ServiceManager services,
+            PersistentStore store,
+            PersistentLog log,
+            Origins origins,
+            NodeLimits limits,
+            Outages outages) {
         this.services = services;
         this.store = store;
         this.log = log;
         this.origins = origins;
         this.limits = limits;
+        this.outages = outages;
     }
 
     /** Creates a service, which is kept until it is deleted. */
@@ -106,15 +114,15 @@ public final class ServiceOperator {
         NodeLimits.checkText("selector expression", metadata.selector().expression(), Selector.EXPRESSION_MAX);
     }
 
-    /** Deletes a service that has no instances. Each member forgets it when it applies the command. */
+    /** Deletes a service that has no instances, which ends its outage. Each member forgets it when it applies the command. */
     public CompletionStage<@Nullable Void> delete(ServiceKey service) {
         return log.whenCurrent(() -> {
             boolean stored = store.state().services().containsKey(service);
             ServiceView view = services.view(service);
-            if (view == null) {
+            if (view == null && !outages.current().containsKey(service)) {
                 throw notFound(service);
             }
-            if (view.hasInstances()) {
+            if (view != null && view.hasInstances()) {
                 throw new RegistryException(
                         ErrorCode.SERVICE_NOT_EMPTY,
                         "Service " + service.groupedName()

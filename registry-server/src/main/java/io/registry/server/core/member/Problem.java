@@ -89,6 +89,7 @@ public record Problem(
         CHANGES_REFUSED("changes-refused"),
         STATE_STALE("state-stale"),
         OTHER_CLUSTER("other-cluster"),
+        SERVICE_DOWN("service-down"),
         MEMBER_DOWN("member-down"),
         MEMBER_OLDER("member-older"),
         MEMBERS_DIFFER("members-differ"),

@@ -72,6 +72,19 @@ public enum Reason {
             "{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get"
                     + " different data.",
             "Stop the one whose data is outdated. With an empty data directory it can join again."),
+    NO_INSTANCES(
+            Kind.SERVICE_DOWN,
+            "{service} has lost all its instances. Subscriptions: {count}.",
+            "Start its providers. If it is retired, delete it with DELETE /nacos/v3/admin/ns/service.",
+            "Start its providers; its history shows why they left. If it is retired, open the service and delete it."),
+    NONE_HEALTHY(
+            Kind.SERVICE_DOWN,
+            "No instance of {service} is healthy. Subscriptions: {count}.",
+            "Check that its providers are running, and the network between them and the registry."),
+    OUT_OF_TRAFFIC(
+            Kind.SERVICE_DOWN,
+            "Every healthy instance of {service} is drained, disabled or has weight 0. Subscriptions: {count}.",
+            "Put one back into traffic, or start another. If the service is retired, stop them and delete it."),
     UNREACHABLE(
             Kind.MEMBER_DOWN,
             "Member {subject} is unreachable. Its clients use the others.",

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param overrides the targets of the only affected overrides; null if any override and any instance may be affected
  * @param restored whether the change was committed earlier and this member is replaying it
  * @param configs the affected configuration entries
+ * @param deletion whether an operator has deleted the service
  */
 public record PersistentChange(
         @Nullable ServiceKey service,
@@ -20,7 +21,8 @@ public record PersistentChange(
         @Nullable String address,
         @Nullable List<OverrideTarget> overrides,
         boolean restored,
-        List<ConfigChange> configs) {
+        List<ConfigChange> configs,
+        boolean deletion) {
 
     /** A change outside the stored services and configuration entries. Listeners find it in the store. */
     public static final PersistentChange ELSEWHERE = new PersistentChange(null, null, null);
@@ -28,11 +30,15 @@ public record PersistentChange(
     /** A change of one instance, or of anything in the service if {@code address} is null. */
     public PersistentChange(
             @Nullable ServiceKey service, PersistentState.@Nullable Service after, @Nullable String address) {
-        this(service, after, address, address == null ? null : List.of(), false, List.of());
+        this(service, after, address, address == null ? null : List.of(), false, List.of(), false);
     }
 
     public PersistentChange asRestored() {
-        return new PersistentChange(service, after, address, overrides, true, configs);
+        return new PersistentChange(service, after, address, overrides, true, configs, deletion);
+    }
+
+    PersistentChange asDeletion() {
+        return new PersistentChange(service, after, address, overrides, restored, configs, true);
     }
 
     static PersistentChange of(ConfigChange change) {
@@ -40,6 +46,6 @@ public record PersistentChange(
     }
 
     static PersistentChange of(List<ConfigChange> changes) {
-        return new PersistentChange(null, null, null, null, false, changes);
+        return new PersistentChange(null, null, null, null, false, changes, false);
     }
 }

@@ -68,7 +68,7 @@ final class StateEditor {
 
     /** Returns a change of the service's settings, and of the overrides edited so far. */
     PersistentChange serviceChange(ServiceKey key) {
-        return new PersistentChange(key, state.services().get(key), null, editedOverrides, false, List.of());
+        return new PersistentChange(key, state.services().get(key), null, editedOverrides, false, List.of(), false);
     }
 
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
@@ -85,7 +85,7 @@ final class StateEditor {
         putService(
                 key,
                 new PersistentState.Service(metadata, service.instances(), service.clusters(), service.overrides()));
-        return serviceChange(key);
+        return metadata == null ? serviceChange(key).asDeletion() : serviceChange(key);
     }
 
     PersistentChange setCluster(ServiceKey key, String name, @Nullable ClusterConfig config) {

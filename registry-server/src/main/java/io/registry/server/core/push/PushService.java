@@ -87,6 +87,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final PushQueue queue;
     private final DeferredServices deferred;
 
+    private Consumer<ServiceKey> firstSubscriber = service -> {};
     private volatile int slots;
 
     /** Failures since the last log line. */
@@ -235,6 +236,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (topic == null) {
             topic = new Topic(services.known(service), nanos.getAsLong());
             topics.put(topic.service, topic);
+            firstSubscriber.accept(topic.service);
         }
         PushSlot slot = new PushSlot(subscriber, topic, selection);
         topic.slots.add(slot);
@@ -349,6 +351,17 @@ public final class PushService implements Consumer<RegistryEvent> {
     /** Returns how many subscriptions there are. From any thread. */
     public int slots() {
         return slots;
+    }
+
+    /** Returns how many subscriptions a service has. */
+    public int slots(ServiceKey service) {
+        Topic topic = topics.get(service);
+        return topic == null ? 0 : topic.slots.size();
+    }
+
+    /** Sets who is told that a service is about to get its first subscriber. Call before the first turn. */
+    public void onFirstSubscriber(Consumer<ServiceKey> listener) {
+        firstSubscriber = listener;
     }
 
     /** Returns the estimated memory of subscriptions and watches. From any thread. */

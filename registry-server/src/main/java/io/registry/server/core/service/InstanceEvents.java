@@ -49,12 +49,12 @@ final class InstanceEvents {
             Instance instance = each.instance();
             InstanceBytes before = stay.get(instance.key());
             if (before == null) {
-                if (!takesTraffic(instance)) {
+                if (!ServiceView.takesTraffic(instance)) {
                     addedIdle.add(instance.key());
                 }
                 events.publish(new RegistryEvent.InstanceAdded(key, instance, source));
             } else if (!before.equals(each)) {
-                outOfTraffic |= !takesTraffic(instance);
+                outOfTraffic |= !ServiceView.takesTraffic(instance);
                 events.publish(new RegistryEvent.InstanceChanged(key, before.instance(), instance, source));
             }
         }
@@ -78,9 +78,5 @@ final class InstanceEvents {
         }
         stay.keySet().retainAll(current);
         return stay;
-    }
-
-    private static boolean takesTraffic(Instance instance) {
-        return instance.enabled() && instance.healthy() && instance.weight() > 0;
     }
 }

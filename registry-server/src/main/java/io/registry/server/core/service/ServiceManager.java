@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -61,6 +62,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
+    private Consumer<ServiceKey> deletions = service -> {};
     private long revision;
     private volatile Drains drains = Drains.NONE;
 
@@ -80,6 +82,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.overrides = new OverridesInForce(events, clock);
         this.instanceEvents = new InstanceEvents(events);
         protection.onChange(this::hold);
+    }
+
+    /** Sets who is told that an operator deletes a service, even an expired one. Call before the first turn. */
+    public void onDelete(Consumer<ServiceKey> listener) {
+        deletions = listener;
     }
 
     /** Returns the latest view, or null if the service does not exist. */
@@ -356,6 +363,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 refreshDrains();
             }
             return;
+        }
+        if (change.deletion()) {
+            deletions.accept(key);
         }
         PersistentState.Service all = change.after() == null ? PersistentState.Service.EMPTY : change.after();
         ServiceEntry known = byKey.get(key);

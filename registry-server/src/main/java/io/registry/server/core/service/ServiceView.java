@@ -78,6 +78,11 @@ public final class ServiceView {
                 null);
     }
 
+    /** Returns whether consumers would choose an instance. */
+    public static boolean takesTraffic(Instance instance) {
+        return instance.enabled() && instance.healthy() && instance.weight() > 0;
+    }
+
     public ServiceKey key() {
         return key;
     }
