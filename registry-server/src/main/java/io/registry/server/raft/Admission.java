@@ -30,6 +30,8 @@ record Admission(DiskBudget disk, PersistentStore store) {
         }
         PersistentCommand command = CommandCodec.decode(ByteBuffer.wrap(entry));
         // Versions do not count as growth, but they may be what keeps a snapshot from fitting.
-        return command instanceof PersistentCommand.TrimHistory || store.growth(command) < 0;
+        return command instanceof PersistentCommand.TrimHistory
+                || command instanceof PersistentCommand.PurgeHistory
+                || store.growth(command) < 0;
     }
 }

@@ -96,6 +96,20 @@ final class Compaction {
         }
     }
 
+    /** Writes a snapshot if none covers an index and that is applied. Returns whether one covers it now. */
+    boolean cover(long index) {
+        exclusively(() -> {
+            Position now = log.position();
+            if (baseline.index() < index
+                    && checksToSkip == 0
+                    && now != null
+                    && now.at().getIndex() >= index) {
+                compact(now);
+            }
+        });
+        return baseline.index() >= index;
+    }
+
     /** Runs a step while no snapshot is being written. */
     void exclusively(Runnable step) {
         writing.lock();

@@ -103,7 +103,7 @@ final class DiskBudget {
         return lastingHistoryMax;
     }
 
-    private static long bytes(File file) {
+    static long bytes(File file) {
         File[] children = file.listFiles();
         return children == null
                 ? file.length()

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -64,13 +65,12 @@ final class LogFiles {
                 Matcher name = SEGMENT.matcher(file.getFileName().toString());
                 if (name.matches()) {
                     Scan scan = new Scan(Files.readAllBytes(file));
-                    boolean open = name.group("open") != null;
-                    if (open) {
+                    if (name.group("open") != null) {
                         checkOpen(file, scan);
                     } else {
                         checkClosed(file, scan);
                     }
-                    segments.merge(Long.parseLong(name.group(open ? "open" : "closed")), scan.lastIndex, Math::max);
+                    segments.merge(firstIndex(name), scan.lastIndex, Math::max);
                 }
             }
         }
@@ -93,6 +93,24 @@ final class LogFiles {
             last = Math.max(last, segment.getValue());
         }
         return last;
+    }
+
+    /** Returns whether no segment holds an entry up to an index, even after a power failure. Works on an open log. */
+    boolean beginsAfter(long index) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
+            for (Path file : files) {
+                Matcher name = SEGMENT.matcher(file.getFileName().toString());
+                if (name.matches() && firstIndex(name) <= index) {
+                    return false;
+                }
+            }
+        }
+        AtomicFile.syncDirectory(directory);
+        return true;
+    }
+
+    private static long firstIndex(Matcher name) {
+        return Long.parseLong(name.group(name.group("open") != null ? "open" : "closed"));
     }
 
     private static void checkClosed(Path file, Scan scan) throws IOException {

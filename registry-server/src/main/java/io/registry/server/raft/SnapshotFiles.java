@@ -39,10 +39,15 @@ final class SnapshotFiles {
         }
     };
 
+    /** The leader gives up a transfer long before it has stood still for so many checks. */
+    private static final int CHECKS_OF_A_BROKEN_TRANSFER = 30;
+
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final Path root;
     private final Path snapshots;
     private final Path transfers;
+    private long transferredBytes;
+    private int checksWithoutProgress;
 
     /** {@code root} is the directory of the Raft group. */
     SnapshotFiles(Path root) {
@@ -121,6 +126,34 @@ final class SnapshotFiles {
         for (Path transfer : list(transfers, "*")) {
             FileUtils.deleteFully(transfer);
         }
+    }
+
+    /**
+     * Deletes the earlier snapshots that a crash has left, and a broken transfer. Call about once a second, on one thread.
+     *
+     * @return false while a transfer may be under way
+     */
+    boolean keepOnlyLatest() throws IOException {
+        long latest = storage.getLatestSnapshot().getIndex();
+        for (Path file : list(snapshots, "snapshot.*")) {
+            Matcher name = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
+                    file.getFileName().toString());
+            if (name.lookingAt() && Long.parseLong(name.group(2)) < latest) {
+                Files.deleteIfExists(file);
+            }
+        }
+        AtomicFile.syncDirectory(snapshots);
+        if (list(transfers, "*").isEmpty()) {
+            checksWithoutProgress = 0;
+            return true;
+        }
+        long bytes = DiskBudget.bytes(transfers.toFile());
+        checksWithoutProgress = bytes == transferredBytes ? checksWithoutProgress + 1 : 0;
+        transferredBytes = bytes;
+        if (checksWithoutProgress >= CHECKS_OF_A_BROKEN_TRANSFER) {
+            discardTransfers();
+        }
+        return false;
     }
 
     /** Makes a received snapshot durable, before Ratis deletes the one that it replaces and the log. */

@@ -73,6 +73,8 @@ final class StoreStateMachine extends BaseStateMachine {
     private final DiskBudget disk;
     private final SnapshotFiles files;
     private final Compaction compaction;
+    private final CompactedLog compacted = new CompactedLog();
+    private final LogErasure erasure;
     private final RecentResults results = new RecentResults();
     private final ReentrantLock applying = new ReentrantLock();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
@@ -107,7 +109,8 @@ final class StoreStateMachine extends BaseStateMachine {
         this.events = events;
         this.disk = disk;
         this.files = new SnapshotFiles(RaftMember.directory(config));
-        this.compaction = new Compaction(files, disk, config.entriesPerSnapshot(), new CompactedLog());
+        this.compaction = new Compaction(files, disk, config.entriesPerSnapshot(), compacted);
+        this.erasure = new LogErasure(RaftMember.directory(config), files, compaction);
     }
 
     @Override
@@ -159,6 +162,10 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Call about once a second, not on the event loop. */
     void compactIfDue() {
         compaction.whenDue();
+        Compaction.Position now = compacted.position();
+        if (now != null) {
+            erasure.step(now, new Segments(getServer().join(), getGroupId()));
+        }
     }
 
     /** Runs a step while no snapshot is being written. Blocks. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Three members of a released version are upgraded one after another, under {@link Writers} and {@link WatchedLists}. At
- * each stage, old and new members alike take writes of every kind. Nothing acknowledged is lost, no list is short, and
+ * each stage, old and new members alike take writes of every kind that they all know. Nothing acknowledged is lost, no list is short, and
  * the cluster gets an id.
  */
 @Tag("long")
@@ -47,6 +47,7 @@ class RollingUpgradeIT {
             try (WatchedLists lists = new WatchedLists(cluster);
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
+                writers.leaveOut(Set.of(Stored.VERSIONS));
                 writers.start();
                 writers.awaitAllKinds();
                 drainAndCreateAccount(members.get(0));
@@ -80,6 +81,7 @@ class RollingUpgradeIT {
                     cluster.node(0).stop();
                     cluster.node(0).restart();
                 });
+                writers.leaveOut(Set.of());
                 writers.awaitAllKinds();
                 assertDrainAndAccount(members, writers);
                 writers.readFinalState();

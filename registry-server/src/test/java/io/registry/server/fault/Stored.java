@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 import tools.jackson.databind.JsonNode;
@@ -36,6 +37,46 @@ enum Stored {
         @Override
         String state(JsonNode data) {
             return md5(data.required("content").asString());
+        }
+    },
+
+    /** The versions of an entry; the state is their messages, sorted. Its namespace keeps large texts from displacing them. */
+    VERSIONS(Stored.HISTORY, Stored.NEVER) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            if (random.nextInt(8) == 0) {
+                return new Write("purge", request("DELETE", object), state -> done(ABSENT));
+            }
+            String message = "m" + value;
+            Request named = request("POST", object, "content", "text " + value, "message", message);
+            return new Write(
+                    "publish with " + message,
+                    new Request("POST", "/v3/admin/cs/config", named.parameters()),
+                    state -> done(
+                            state.equals(ABSENT) ? message : sorted(Stream.of((state + " " + message).split(" ")))));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("namespaceId", "purged", "groupName", "G", "dataId", "entry-" + object);
+        }
+
+        @Override
+        Request read(int object) {
+            return new Request("GET", HISTORY + "/list", key(object));
+        }
+
+        @Override
+        String state(JsonNode data) {
+            JsonNode items = data.required("pageItems");
+            return items.isEmpty()
+                    ? ABSENT
+                    : sorted(items.valueStream()
+                            .map(item -> item.required("message").asString()));
+        }
+
+        private String sorted(Stream<String> messages) {
+            return String.join(" ", messages.sorted().toList());
         }
     },
 

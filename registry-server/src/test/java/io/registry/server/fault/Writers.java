@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -34,7 +35,6 @@ import tools.jackson.databind.JsonNode;
  */
 final class Writers implements AutoCloseable {
 
-    private static final List<Stored> KINDS = List.of(Stored.values());
     private static final int THREADS = 6;
 
     /** A member that hangs holds no more threads than this, so that the others go on writing. */
@@ -58,6 +58,7 @@ final class Writers implements AutoCloseable {
     private final Queue<String> rejected = new ConcurrentLinkedQueue<>();
     private final AtomicInteger markers = new AtomicInteger();
     private volatile List<String> members;
+    private volatile List<Stored> kinds = List.of(Stored.values());
     private volatile boolean closed;
 
     /** @param members their addresses */
@@ -76,6 +77,13 @@ final class Writers implements AutoCloseable {
     /** Sends further writes to these addresses. */
     void use(List<String> addresses) {
         members = List.copyOf(addresses);
+    }
+
+    /** From now on writes all kinds but these. */
+    void leaveOut(Set<Stored> unknown) {
+        kinds = Stream.of(Stored.values())
+                .filter(kind -> !unknown.contains(kind))
+                .toList();
     }
 
     /** Returns the time that histories are recorded in. */
@@ -108,7 +116,7 @@ final class Writers implements AutoCloseable {
                     SETTLED,
                     () -> members.stream()
                             .allMatch(member ->
-                                    answered.getOrDefault(member, Set.of()).size() == KINDS.size()));
+                                    answered.getOrDefault(member, Set.of()).containsAll(kinds)));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; answered: " + answered, e);
         }
@@ -214,8 +222,9 @@ final class Writers implements AutoCloseable {
         }
     }
 
-    private static Stored kind(Random random) {
-        Stored kind = random.nextInt(4) == 0 ? Stored.CONFIGURATION : KINDS.get(random.nextInt(KINDS.size()));
+    private Stored kind(Random random) {
+        List<Stored> all = kinds;
+        Stored kind = random.nextInt(4) == 0 ? Stored.CONFIGURATION : all.get(random.nextInt(all.size()));
         // Hashing a password takes as long as dozens of other writes.
         return kind == Stored.USER && random.nextInt(3) > 0 ? Stored.CONFIGURATION : kind;
     }

@@ -9,9 +9,11 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.testkit.Await;
@@ -78,6 +80,14 @@ class LevelAgreementTest {
                                 new ConfigEntry("x".repeat(1 << 20), "md5", "text", "", "", 0, 0, 1),
                                 null)))
                         .hasMessageContaining("needs feature level 3");
+                ConfigKey key = new ConfigKey("", "g", "a");
+                for (PersistentCommand command : List.of(
+                        new PersistentCommand.PurgeHistory(key, 1),
+                        new PersistentCommand.DeleteConfig(
+                                key, new Stamp("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")))) {
+                    assertThatThrownBy(() -> leader.propose(command))
+                            .hasMessageContaining("needs feature level 7, and member " + old.member.http());
+                }
             }
 
             old.launch();

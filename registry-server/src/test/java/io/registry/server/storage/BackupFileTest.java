@@ -64,7 +64,8 @@ class BackupFileTest {
         assertThat(file.counts().services()).isEqualTo(state.services().size()).isGreaterThan(100);
         assertThat(file.counts().overrides()).isPositive();
         assertThat(file.counts().namespaces()).isEqualTo(state.namespaces().size());
-        assertThat(file.counts().switches()).isEqualTo(state.switches().size());
+        assertThat(file.counts().switches())
+                .isEqualTo(state.portable().switches().size());
         assertThat(file.counts().users()).isEqualTo(state.accounts().users().size());
         assertThat(file.counts().heapBytes()).isEqualTo(store.bytes());
         assertThat(state.accounts().keys()).isNotEmpty();

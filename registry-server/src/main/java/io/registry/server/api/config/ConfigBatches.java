@@ -166,6 +166,7 @@ final class ConfigBatches {
                     ErrorCode.MISSING_PARAMETER, "ids: missing (expected: ids of entries, separated by commas)");
         }
         ConfigCalls.checkRemoval(call);
+        String message = params.get(ConfigCalls.MESSAGE);
         call.await(configuration.catchUp());
         List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
         authorize(policy, call, Rule.CONFIGURE, keys);
@@ -180,7 +181,7 @@ final class ConfigBatches {
         for (int done = 0; done < keys.size(); done += PENDING_MAX) {
             try {
                 keys.subList(done, Math.min(keys.size(), done + PENDING_MAX)).stream()
-                        .map(key -> calls.audited(call, key, configuration.remove(call.origin(), key)))
+                        .map(key -> calls.audited(call, key, configuration.remove(call.origin(), key, "", message)))
                         .toList()
                         .forEach(call::await);
             } catch (RegistryException e) {

@@ -33,6 +33,9 @@ final class ConfigCalls {
     static final Param<String> CONTENT =
             Param.text("content", "The text of the entry.").untrimmed();
     static final Param<String> TAG = Param.text("tag", "Not offered: a read finds no entry, and a write is rejected.");
+    static final Param.Given<String> MESSAGE = Param.text(
+                    "message", "The reason for the change, in up to 1,024 characters. The history shows it.")
+            .orElse("");
 
     private static final Param<String> CAS = Param.text(
             "casMd5",
@@ -74,7 +77,8 @@ final class ConfigCalls {
                     params.get(DATA_KEY),
                     application(params),
                     params.get(DESCRIPTION),
-                    tags(params)),
+                    tags(params),
+                    params.get(MESSAGE)),
             CONTENT.required(),
             TYPE,
             DATA_KEY,
@@ -82,7 +86,8 @@ final class ConfigCalls {
             CLEAR_APPLICATION,
             DESCRIPTION,
             TAGS,
-            TAGS_V1);
+            TAGS_V1,
+            MESSAGE);
 
     private static final Param.Given<Boolean> BETA =
             Param.bool("beta", "Not offered: true is rejected.").orElse(false);
@@ -179,11 +184,8 @@ final class ConfigCalls {
         ConfigKey key = call.params().get(ConfigParams.KEY);
         checkPlain(call);
         String md5 = casMd5(call);
-        Origin origin = call.origin();
-        awaitWrite(
-                call,
-                key,
-                () -> md5.isBlank() ? configuration.remove(origin, key) : configuration.remove(origin, key, md5));
+        String message = call.params().get(MESSAGE);
+        awaitWrite(call, key, () -> configuration.remove(call.origin(), key, md5, message));
     }
 
     /** Rejects a removal by ids that would do more than its caller asks for. */

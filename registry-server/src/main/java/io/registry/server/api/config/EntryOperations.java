@@ -56,7 +56,7 @@ final class EntryOperations {
 
     Operation removeOperation() {
         return Operation.of("Removes an entry.", call -> remove(call, TRUE))
-                .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.VARIANTS)
+                .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.VARIANTS, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
     }
 

@@ -61,7 +61,7 @@ final class ListOperations {
         return Operation.of(
                         "Removes entries by their ids. Needs the permission to change each.",
                         routes.limited(call -> removeByIds(call, EntryOperations.TRUE)))
-                .params(ConfigParams.IDS, ConfigParams.NAMESPACE, ConfigCalls.REMOVAL)
+                .params(ConfigParams.IDS, ConfigParams.NAMESPACE, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
     }
 

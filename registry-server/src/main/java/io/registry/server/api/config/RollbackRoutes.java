@@ -12,6 +12,7 @@ import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls under {@code /v3/admin/cs/history} that Nacos lacks. They take back a change, a deletion, or all changes of a
- * namespace since a point in time.
+ * namespace since a point in time, and purge versions.
  *
  * <p><b>Threading</b>: a write blocks a Tomcat thread until the Raft log commits.
  */
@@ -65,6 +66,8 @@ final class RollbackRoutes {
             .map(name -> Param.text(name, "Not offered: any value is rejected."))
             .toArray(Param<?>[]::new);
 
+    private static final Param<String> ONE_VERSION = Param.text("nid", "Not offered: any value is rejected.");
+
     private static final Subject REWOUND = call -> Resource.of(
             new ConfigKey(Objects.requireNonNullElse(call.params().get(NAMESPACE_ID), ""), Resource.ALL, Resource.ALL));
 
@@ -85,21 +88,24 @@ final class RollbackRoutes {
                 .with(Access.discover(REWOUND))
                 .get("/rewind", previewOperation(routes))
                 .with(Access.configure(REWOUND))
-                .post("/rewind", rewindOperation(routes));
+                .post("/rewind", rewindOperation(routes))
+                .with(Access.ADMINISTER.audited(Audit.BY_HANDLER))
+                .delete("", purgeOperation());
     }
 
     private Operation rollBackOperation() {
         return Operation.of(
                         "Stores a version of an entry again, also of a deleted one. A conflict has status 409.",
                         withConflicts(this::rollBack))
-                .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER)
+                .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
     }
 
     private Response rollBack(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
         long version = call.params().get(VERSION);
-        var write = history.rollBack(call.origin(), key, version, expectedMd5(call));
+        var write = history.rollBack(
+                call.origin(), key, version, expectedMd5(call), call.params().get(ConfigCalls.MESSAGE));
         call.await(WriteOutcomes.audited(write, key + " version=" + version, auditor(call)));
         return RecordJson.success(true);
     }
@@ -111,6 +117,20 @@ final class RollbackRoutes {
             throw CAS.refusal(parameter, "the same as in the header, or only one of them");
         }
         return header != null ? header : parameter;
+    }
+
+    private Operation purgeOperation() {
+        return Operation.of(
+                        "Erases all versions of an entry for good, and returns their number. The present text stays.",
+                        this::purge)
+                .params(ConfigParams.KEY, ONE_VERSION)
+                .returns(Integer.class);
+    }
+
+    private Response purge(HttpCall call) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
+        call.params().refuse("none, since a purge erases all versions of the entry", ONE_VERSION);
+        return RecordJson.success(call.await(WriteOutcomes.audited(history.purge(key), key.toString(), auditor(call))));
     }
 
     private static Params unfiltered(HttpCall call) {

@@ -123,7 +123,7 @@ final class V1ConfigOperations {
         Handler handler = call -> removesByIds(call) ? removeByIds.handle(call) : entries.remove(call, TRUE);
         return Operation.of("Removes an entry, or with delType several.", handler)
                 .params(ConfigParams.DATA_ID, ConfigParams.KEY, DELETE_BY, ConfigParams.IDS)
-                .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL)
+                .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)
                 .returnsBare(Boolean.class)
                 .returnsBare(V1Result.class, Boolean.class);
     }

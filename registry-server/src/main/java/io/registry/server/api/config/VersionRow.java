@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param content null in a list
  * @param srcUser null if the caller was anonymous
  * @param extInfo type, description and tags, as JSON text
+ * @param message left out if the caller gave none
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record VersionRow(
@@ -47,7 +48,8 @@ record VersionRow(
         String createdTime,
         String lastModifiedTime,
         long createTime,
-        long modifyTime) {
+        long modifyTime,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String message) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
@@ -79,7 +81,8 @@ record VersionRow(
                 time,
                 time,
                 version.atMillis(),
-                version.atMillis());
+                version.atMillis(),
+                version.message().isEmpty() ? null : version.message());
     }
 
     /** Writes a page of versions without their texts. */

@@ -50,6 +50,7 @@ public final class ConfigOperator {
      *
      * @param text null if the request had none
      * @param type read by {@link #type}; a blank one counts as null, and an unknown one as plain text
+     * @param message the reason for the change, which its version keeps; may be empty
      */
     public record Draft(
             @Nullable String text,
@@ -57,7 +58,20 @@ public final class ConfigOperator {
             String encryptedDataKey,
             @Nullable String application,
             @Nullable String description,
-            @Nullable List<String> tags) {}
+            @Nullable List<String> tags,
+            String message) {
+
+        /** A draft without a message. */
+        public Draft(
+                @Nullable String text,
+                @Nullable String type,
+                String encryptedDataKey,
+                @Nullable String application,
+                @Nullable String description,
+                @Nullable List<String> tags) {
+            this(text, type, encryptedDataKey, application, description, tags, "");
+        }
+    }
 
     /** A change that another registry has recorded; see {@link ConfigVersion}. */
     public record PastVersion(ConfigVersion.Change change, Draft content, String user, String address, long atMillis) {}
@@ -215,7 +229,7 @@ public final class ConfigOperator {
      *
      * @param replaces the expected MD5 of the current text; empty for an unconditional write
      * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs, and with {@code NOT_READY} if a
-     *     member is too old for a description, a tag or so long a text
+     *     member is too old for a description, a tag, a message or so long a text
      */
     public CompletionStage<@Nullable Void> publish(Origin origin, ConfigKey key, Draft draft, String replaces) {
         return publish(origin, key, draft, replaces, "");
@@ -230,10 +244,10 @@ public final class ConfigOperator {
         }
         String condition = replaces.isBlank() ? null : replaces;
         Supplier<PersistentCommand> versioned =
-                () -> new PersistentCommand.PublishConfig(key, edit, condition, history.stamp(origin));
+                () -> new PersistentCommand.PublishConfig(key, edit, condition, history.stamp(origin, draft.message()));
         Supplier<PersistentCommand> plain = () -> new PersistentCommand.PutConfig(
                 key, edit.applyTo(store.state().configuration().get(key), history.stamp(origin)), condition);
-        return (hasLabels(edit) ? log.propose(versioned.get()) : write(versioned, plain))
+        return (hasLabels(edit) || !draft.message().isEmpty() ? log.propose(versioned.get()) : write(versioned, plain))
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 
@@ -335,19 +349,25 @@ public final class ConfigOperator {
 
     /** Removes an entry if it exists. */
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key) {
-        return write(
-                        () -> new PersistentCommand.DeleteConfig(key, history.stamp(origin)),
-                        () -> new PersistentCommand.RemoveConfig(key))
-                .thenAccept(result -> {});
+        return remove(origin, key, "", "");
     }
 
     /**
-     * Removes an entry if it exists, by compare-and-set. While a member is too old for that, a concurrent write can go
-     * unnoticed.
+     * Removes an entry if it exists. While a member is too old for a compare-and-set, a concurrent write can go unnoticed.
      *
+     * @param expectedMd5 that of the present text; empty for an unconditional write
+     * @param message as in a {@link Draft}
      * @return fails like a publication if the text has another MD5
      */
-    public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5) {
+    public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5, String message) {
+        if (expectedMd5.isBlank()) {
+            Supplier<PersistentCommand> versioned =
+                    () -> new PersistentCommand.DeleteConfig(key, history.stamp(origin, message));
+            return (message.isEmpty()
+                            ? write(versioned, () -> new PersistentCommand.RemoveConfig(key))
+                            : log.propose(versioned.get()))
+                    .thenAccept(result -> {});
+        }
         return log.<@Nullable Void>whenCurrent(() -> {
             ConfigEntry entry = store.state().configuration().get(key);
             if (entry == null) {
@@ -355,8 +375,8 @@ public final class ConfigOperator {
             }
             checkNoConflict(entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
             PersistentCommand conditional =
-                    new PersistentCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin));
-            return conditional.featureLevel() <= log.featureLevel()
+                    new PersistentCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin, message));
+            return conditional.featureLevel() <= log.featureLevel() || !message.isEmpty()
                     ? log.propose(conditional).thenAccept(ConfigOperator::checkNoConflict)
                     : remove(origin, key);
         });

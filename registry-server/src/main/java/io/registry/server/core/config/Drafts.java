@@ -93,6 +93,10 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return key;
     }
 
+    static String message(String message) {
+        return bounded("message", message, ADDITION_MAX);
+    }
+
     private static List<String> tags(List<String> tags) {
         List<String> distinct = tags.stream().distinct().toList();
         if (distinct.size() > TAGS_MAX) {

@@ -111,14 +111,14 @@ public final class HistoryOperator {
      * @return fails with {@code NOT_FOUND} if the entry has no such version, and like a publication if the MD5 differs
      */
     public CompletionStage<@Nullable Void> rollBack(
-            Origin origin, ConfigKey key, long versionId, @Nullable String expectedMd5) {
+            Origin origin, ConfigKey key, long versionId, @Nullable String expectedMd5, String message) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
         // The limits are checked against the version, so this member must have it.
         return log.whenCurrent(() -> {
                     Map<ConfigKey, ConfigEntry> entries = store.state().configuration();
                     limits.checkRoom(entries.size(), entries.containsKey(key) ? 0 : 1);
                     return log.propose(
-                            new PersistentCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin)));
+                            new PersistentCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin, message)));
                 })
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
@@ -128,6 +128,19 @@ public final class HistoryOperator {
                     }
                     ConfigOperator.checkNoConflict(result);
                 });
+    }
+
+    /**
+     * Drops all versions of an entry, and makes every member erase their texts from its files. The present text stays.
+     *
+     * @return how many versions the entry had just before
+     */
+    public CompletionStage<Integer> purge(ConfigKey key) {
+        return log.whenCurrent(() -> {
+            int versions = store.state().history().versions(key).size();
+            return log.propose(new PersistentCommand.PurgeHistory(key, ids.getAsLong()))
+                    .thenApply(done -> versions);
+        });
     }
 
     /** Returns what {@link #rewind} would do now. Scans the namespace. */
@@ -229,6 +242,10 @@ public final class HistoryOperator {
     }
 
     Stamp stamp(Origin origin) {
+        return stamp(origin, "");
+    }
+
+    Stamp stamp(Origin origin, String message) {
         return new Stamp(
                 Objects.requireNonNullElse(origin.user(), ""),
                 origin.address(),
@@ -236,6 +253,7 @@ public final class HistoryOperator {
                 ids.getAsLong(),
                 limits.history().versions(),
                 Math.min(limits.history().bytes(), log.historyBytesMax()),
-                HistoryRules.of(log));
+                HistoryRules.of(log),
+                Drafts.message(message));
     }
 }

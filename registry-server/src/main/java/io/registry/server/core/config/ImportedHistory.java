@@ -79,7 +79,8 @@ final class ImportedHistory {
                         continues && before != null && lives(before) ? entry.writtenBy(before) : entry,
                         version.user(),
                         version.address(),
-                        at)))
+                        at,
+                        "")))
                 .thenCompose(result -> {
                     if (result == CommandResult.DONE) {
                         return CompletableFuture.<@Nullable Void>completedFuture(null);

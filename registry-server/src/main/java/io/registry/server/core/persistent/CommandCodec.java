@@ -164,6 +164,8 @@ public final class CommandCodec {
                     .setBeforeMillis(trim.beforeMillis())
                     .setBytesMax(trim.bytesMax())
                     .setRules(toMessage(trim.rules()));
+        } else if (command instanceof PersistentCommand.PurgeHistory purge) {
+            entry.getPurgeHistoryBuilder().setKey(toMessage(purge.key())).setWriteId(purge.writeId());
         } else if (command instanceof PersistentCommand.RestoreVersion restore) {
             entry.setRestoreVersion(toMessage(restore.version()));
         } else if (command instanceof PersistentCommand.PutDrain put) {
@@ -368,6 +370,10 @@ public final class CommandCodec {
                 var trim = entry.getTrimHistory();
                 yield new PersistentCommand.TrimHistory(
                         trim.getBeforeMillis(), trim.getBytesMax(), ValueCodecs.rules(trim.getRules()));
+            }
+            case PURGE_HISTORY -> {
+                var purge = entry.getPurgeHistory();
+                yield new PersistentCommand.PurgeHistory(fromMessage(purge.getKey()), purge.getWriteId());
             }
             case RESTORE_VERSION -> new PersistentCommand.RestoreVersion(fromMessage(entry.getRestoreVersion()));
             case PUT_DRAIN ->

@@ -125,8 +125,8 @@ public final class ConfigHistory {
      */
     ConfigHistory recorded(
             ConfigKey key, ConfigVersion.Change change, ConfigEntry entry, long atMillis, Stamp stamp, int entries) {
-        ConfigHistory history = plus(
-                new ConfigVersion(marks.lastId() + 1, key, change, entry, stamp.user(), stamp.address(), atMillis));
+        ConfigHistory history = plus(new ConfigVersion(
+                marks.lastId() + 1, key, change, entry, stamp.user(), stamp.address(), atMillis, stamp.message()));
         history = history.with(history.marks.recording(atMillis));
         for (Trail own = history.trail(key); history.mustShorten(own, stamp); own = history.trail(key)) {
             history = history.minus(own.oldest().id());
@@ -149,6 +149,15 @@ public final class ConfigHistory {
             history = history.minus(history.byAge.first().versionId());
         }
         return history.within(bytesMax, rules, entries, null);
+    }
+
+    /** Drops all versions of an entry. */
+    ConfigHistory without(ConfigKey key) {
+        ConfigHistory history = this;
+        for (long id : trail(key).versions().keySet()) {
+            history = history.minus(id);
+        }
+        return history;
     }
 
     private ConfigHistory within(long bytesMax, HistoryRules rules, int entries, @Nullable ConfigKey changed) {

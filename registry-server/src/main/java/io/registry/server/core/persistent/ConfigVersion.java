@@ -9,9 +9,17 @@ import org.jspecify.annotations.Nullable;
  * @param entry the first entry if it was created, otherwise the entry before the change
  * @param user empty if the caller was anonymous
  * @param atMillis by the clock of the member that took the change; see {@link HistoryRules}
+ * @param message the reason that the caller gave for the change; may be empty
  */
 public record ConfigVersion(
-        long id, ConfigKey key, Change change, ConfigEntry entry, String user, String address, long atMillis) {
+        long id,
+        ConfigKey key,
+        Change change,
+        ConfigEntry entry,
+        String user,
+        String address,
+        long atMillis,
+        String message) {
 
     public enum Change {
         CREATED,
@@ -26,6 +34,6 @@ public record ConfigVersion(
 
     /** Returns an equal version that holds these objects instead of its own. */
     ConfigVersion sharing(ConfigKey equalKey, @Nullable ConfigEntry other) {
-        return new ConfigVersion(id, equalKey, change, entry.sharingText(other), user, address, atMillis);
+        return new ConfigVersion(id, equalKey, change, entry.sharingText(other), user, address, atMillis, message);
     }
 }

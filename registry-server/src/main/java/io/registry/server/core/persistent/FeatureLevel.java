@@ -29,8 +29,11 @@ public final class FeatureLevel {
     /** {@link ImportMark}s. */
     public static final int IMPORT_MARKS = 6;
 
+    /** Versions with a message, and the purge of an entry's versions. */
+    public static final int MESSAGES_AND_PURGES = 7;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = IMPORT_MARKS;
+    public static final int SUPPORTED = MESSAGES_AND_PURGES;
 
     private FeatureLevel() {}
 

@@ -444,7 +444,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.rules().featureLevel();
+            return stamp.featureLevel();
         }
     }
 
@@ -459,7 +459,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.rules().featureLevel();
+            return stamp.featureLevel();
         }
     }
 
@@ -475,7 +475,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return Math.max(FeatureLevel.CONDITIONAL_REMOVAL, stamp.rules().featureLevel());
+            return Math.max(FeatureLevel.CONDITIONAL_REMOVAL, stamp.featureLevel());
         }
     }
 
@@ -501,7 +501,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.rules().featureLevel();
+            return stamp.featureLevel();
         }
     }
 
@@ -523,7 +523,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.rules().featureLevel();
+            return stamp.featureLevel();
         }
     }
 
@@ -554,6 +554,25 @@ public sealed interface PersistentCommand {
         }
     }
 
+    /** Drops all versions of an entry. It has an effect even without any, since the log may still hold their texts. */
+    record PurgeHistory(ConfigKey key, long writeId) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            editor.setHistory(editor.state().history().without(key));
+            return editor.setSwitch(ClusterSwitches.LAST_PURGE, Long.toHexString(writeId));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.MESSAGES_AND_PURGES;
+        }
+    }
+
     /** Adds a version from a backup, unless its id is taken. What happened after that backup is unknown. */
     record RestoreVersion(ConfigVersion version) implements PersistentCommand {
         @Override
@@ -574,7 +593,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.HISTORY;
+            return version.message().isEmpty() ? FeatureLevel.HISTORY : FeatureLevel.MESSAGES_AND_PURGES;
         }
     }
 

@@ -8,9 +8,29 @@ package io.registry.server.core.persistent;
  * @param writeId unique in the cluster
  * @param versionsMax for each entry
  * @param bytesMax for the versions of all entries
+ * @param message the reason that the caller gave; may be empty
  */
 public record Stamp(
-        String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax, HistoryRules rules) {
+        String user,
+        String address,
+        long atMillis,
+        long writeId,
+        int versionsMax,
+        long bytesMax,
+        HistoryRules rules,
+        String message) {
+
+    /** A stamp without a message. */
+    public Stamp(
+            String user,
+            String address,
+            long atMillis,
+            long writeId,
+            int versionsMax,
+            long bytesMax,
+            HistoryRules rules) {
+        this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, "");
+    }
 
     /** A stamp as members below {@link FeatureLevel#HISTORY_SHARES} make it. */
     public Stamp(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
@@ -18,6 +38,10 @@ public record Stamp(
     }
 
     public Stamp at(long otherMillis) {
-        return new Stamp(user, address, otherMillis, writeId, versionsMax, bytesMax, rules);
+        return new Stamp(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message);
+    }
+
+    int featureLevel() {
+        return message.isEmpty() ? rules.featureLevel() : FeatureLevel.MESSAGES_AND_PURGES;
     }
 }

@@ -71,7 +71,12 @@ public final class StateBytes {
 
     /** Decides which versions every member drops, so it must never change, nor what it calls. */
     static long version(ConfigVersion version) {
-        return ENTRY + OBJECT + config(version.key(), version.entry()) + text(version.user()) + text(version.address());
+        return ENTRY
+                + OBJECT
+                + config(version.key(), version.entry())
+                + text(version.user())
+                + text(version.address())
+                + (version.message().isEmpty() ? 0 : text(version.message()));
     }
 
     private static long text(String text) {

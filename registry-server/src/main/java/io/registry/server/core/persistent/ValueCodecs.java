@@ -358,6 +358,7 @@ public final class ValueCodecs {
                 .setVersionsMax(stamp.versionsMax())
                 .setBytesMax(stamp.bytesMax())
                 .setRules(toMessage(stamp.rules()))
+                .setMessage(stamp.message())
                 .build();
     }
 
@@ -369,7 +370,8 @@ public final class ValueCodecs {
                 stamp.getWriteId(),
                 stamp.getVersionsMax(),
                 stamp.getBytesMax(),
-                rules(stamp.getRules()));
+                rules(stamp.getRules()),
+                stamp.getMessage());
     }
 
     static int toMessage(HistoryRules rules) {
@@ -389,6 +391,7 @@ public final class ValueCodecs {
                 .setUser(version.user())
                 .setAddress(version.address())
                 .setAtMillis(version.atMillis())
+                .setMessage(version.message())
                 .build();
     }
 
@@ -400,7 +403,8 @@ public final class ValueCodecs {
                 fromMessage(version.getEntry()),
                 version.getUser(),
                 version.getAddress(),
-                version.getAtMillis());
+                version.getAtMillis(),
+                version.getMessage());
     }
 
     static PersistentProto.HistoryMarks toMessage(HistoryMarks marks) {

@@ -84,11 +84,11 @@ class ConfigOperatorTest {
         await(configuration.remove(ALICE, KEY));
         long version = history.deleted("").get(0).id();
 
-        assertThatThrownBy(() -> await(history.rollBack(ALICE, new ConfigKey("other", "G", "a"), version, null)))
+        assertThatThrownBy(() -> await(history.rollBack(ALICE, new ConfigKey("other", "G", "a"), version, null, "")))
                 .hasMessageContaining("version: " + version);
-        assertThatThrownBy(() -> await(history.rollBack(ALICE, KEY, version, before.md5())))
+        assertThatThrownBy(() -> await(history.rollBack(ALICE, KEY, version, before.md5(), "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(history.rollBack(ALICE, KEY, version, ""));
+        await(history.rollBack(ALICE, KEY, version, "", ""));
 
         assertThat(entry()).usingRecursiveComparison().ignoringFields("writeId").isEqualTo(before);
         assertThat(history.deleted("")).isEmpty();
@@ -181,9 +181,9 @@ class ConfigOperatorTest {
         ConfigOperator member = operator(new LevelLog(level));
         await(member.publish(ALICE, KEY, text("one"), ""));
 
-        assertThatThrownBy(() -> await(member.remove(ALICE, KEY, "other")))
+        assertThatThrownBy(() -> await(member.remove(ALICE, KEY, "other", "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(member.remove(ALICE, KEY, entry().md5()));
+        await(member.remove(ALICE, KEY, entry().md5(), ""));
 
         assertThat(configuration.get(KEY)).isNull();
     }
@@ -217,8 +217,8 @@ class ConfigOperatorTest {
 
         await(mixed.publish(ALICE, KEY, new ConfigOperator.Draft("two", null, "", null, "about", null), ""));
         await(mixed.history().rewind(ALICE, "", then, null, false));
-        await(mixed.history().rollBack(ALICE, KEY, 3, null));
-        await(mixed.remove(ALICE, KEY, entry().md5()));
+        await(mixed.history().rollBack(ALICE, KEY, 3, null, ""));
+        await(mixed.remove(ALICE, KEY, entry().md5(), ""));
 
         assertThat(history.versions(KEY)).hasSize(5);
     }

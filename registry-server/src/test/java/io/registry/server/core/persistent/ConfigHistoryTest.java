@@ -279,7 +279,8 @@ class ConfigHistoryTest {
 
             long bytes() {
                 ConfigEntry entry = edit(kept()).applyTo(null, new Stamp("", "", 0, 0, 0, 0));
-                return StateBytes.version(new ConfigVersion(id, key, ConfigVersion.Change.UPDATED, entry, "", "", at));
+                return StateBytes.version(
+                        new ConfigVersion(id, key, ConfigVersion.Change.UPDATED, entry, "", "", at, ""));
             }
         }
 

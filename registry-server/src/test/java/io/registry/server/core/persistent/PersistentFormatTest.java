@@ -90,7 +90,9 @@ class PersistentFormatTest {
                     new ConfigEntry("a: b", "md5", "yaml", "key", "app", 32, 33, 34, "größer", List.of("x", "y"), 35),
                     "alice",
                     "127.0.1.3",
-                    36)),
+                    36,
+                    "")),
+            new PersistentCommand.PurgeHistory(CONFIG, 37),
             new PersistentCommand.PutDrain(new Drain(
                     "d", List.of(new Drain.Address("a", 80), new Drain.Address("b", Drain.Address.ALL_PORTS)), 21)),
             new PersistentCommand.RemoveDrain("d"),
@@ -134,8 +136,29 @@ class PersistentFormatTest {
             PersistentCommand command = random.next();
             assertThat(command.featureLevel() == FeatureLevel.HISTORY_SHARES)
                     .as("%s", command)
-                    .isEqualTo(command.toString().contains("rules=LEVEL_5"));
+                    .isEqualTo(command.toString().contains("rules=LEVEL_5")
+                            && command.featureLevel() != FeatureLevel.MESSAGES_AND_PURGES);
         }
+    }
+
+    @Test
+    void aMessageKeepsItsBytesAndItsSizeAndNeedsItsLevel() throws IOException {
+        var delete = new PersistentCommand.DeleteConfig(
+                CONFIG, new Stamp("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why"));
+        PersistentStore store = new PersistentStore();
+        store.apply(PUBLISH);
+        store.apply(delete);
+        var restore = new PersistentCommand.RestoreVersion(
+                store.state().history().versions(CONFIG).get(0));
+
+        for (PersistentCommand command : List.of(delete, restore)) {
+            byte[] bytes = Golden.verified(
+                    "command." + command.getClass().getSimpleName() + ".level7", CommandCodec.encode(command));
+
+            assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
+            assertThat(command.featureLevel()).isEqualTo(7);
+        }
+        assertThat(StateBytes.version(restore.version())).isEqualTo(1040);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.FileSearch;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -82,6 +83,60 @@ class ConfigRollbackTest {
                 .extracting(answer -> answer.statusCode() + " " + json(answer).path("code"))
                 .containsExactly("409 20005", "409 20005", "409 20005", "400 20002", "404 20004", "400 20002");
         assertThat(text("a")).isEqualTo("two");
+    }
+
+    @Test
+    void aMessageStaysWithTheVersionOfItsChange() {
+        publish("a&message=first", "one");
+        publish("a", "two");
+        String rollback = "dataId=a&nid=" + newest("a").path("id").asString();
+        String tooLong = "&message=" + "x".repeat(1_025);
+
+        assertThat(List.of(
+                        send("POST", ENTRY, "dataId=a&content=three" + tooLong),
+                        send("DELETE", ENTRY, "dataId=a" + tooLong),
+                        send("POST", HISTORY + "/rollback", rollback + tooLong)))
+                .extracting(answer ->
+                        answer.statusCode() + " " + json(answer).path("data").asString())
+                .containsOnly("400 message: 1025 characters (expected: at most 1024)");
+        data("DELETE", ENTRY, "dataId=a&message=unused&casMd5=" + md5("a"));
+        data("POST", HISTORY + "/rollback", rollback + "&message=%E5%9B%9E%E6%BB%9A");
+        data(
+                "DELETE",
+                ENTRY + "/batch",
+                "message=by id&ids=" + data("GET", ENTRY, "dataId=a").path("id").asString());
+
+        assertThat(data("GET", HISTORY + "/list", "dataId=a").path("pageItems").values())
+                .extracting(row -> row.has("message") ? row.path("message").asString() : "none")
+                .containsExactly("by id", "回滚", "unused", "none", "first");
+    }
+
+    @Test
+    void aPurgeErasesEarlierTextsAndMessagesFromHistoryAndDisk() {
+        String marker = Unique.name("leaked");
+        publish("a&message=" + marker, marker);
+        publish("deleted", marker);
+        publish("other", "kept");
+        String nid = newest("a").path("id").asString();
+        publish("a", "changed");
+        data("DELETE", ENTRY, "dataId=deleted");
+        assertThat(FileSearch.holding(marker, server.dataDirectory())).isNotEmpty();
+        assertThat(send("DELETE", HISTORY, "dataId=a&nid=" + nid).statusCode()).isEqualTo(400);
+
+        assertThat(data("DELETE", HISTORY, "dataId=a").asInt()).isEqualTo(2);
+        assertThat(data("DELETE", HISTORY, "dataId=deleted").asInt()).isEqualTo(2);
+
+        assertThat(changes("a")).isEmpty();
+        assertThat(text("a")).isEqualTo("changed");
+        assertThat(changes("other")).containsExactly(">kept");
+        assertThat(data("GET", HISTORY + "/deleted", "").path("pageItems")).isEmpty();
+        assertThat(send("POST", HISTORY + "/rollback", "dataId=a&nid=" + nid).statusCode())
+                .isEqualTo(404);
+        awaitAudit("DELETE " + HISTORY);
+        Await.until(
+                "erased",
+                Duration.ofMinutes(1),
+                () -> FileSearch.holding(marker, server.dataDirectory()).isEmpty());
     }
 
     @Test
