@@ -1,12 +1,16 @@
 package io.registry.server.core.push;
 
+import static io.registry.server.core.push.PushQueue.Sender.NOT_SENT;
+
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.push.PushBatch.Recipient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -34,9 +38,6 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     private static final Duration RECHECK_DELAY = Duration.ofMillis(250);
     private static final int ATTEMPTS_MAX = 3;
-
-    /** Keeps turns short, so a large fan-out does not delay registrations. */
-    private static final int PUSHES_PER_TURN = 64;
 
     /**
      * An entry with the client's spelling of its namespace ({@code tenant}). The default namespace has several names,
@@ -67,6 +68,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
         int attempts;
         boolean due;
+        boolean queued;
 
         Listener(Subscribed client, Named named, ConfigListenerView view) {
             this.client = client;
@@ -207,9 +209,8 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (recheckScheduled) {
             var unused = loop.after(RECHECK_DELAY, () -> recheck(caughtUp));
         } else {
-            Listener[] all = undecided.toArray(new Listener[0]);
+            schedule(undecided);
             undecided.clear();
-            send(all, 0);
         }
     }
 
@@ -273,11 +274,9 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         watches.ready(client);
         Subscribed subscribed = clients.get(client);
         if (subscribed != null) {
-            send(
-                    subscribed.entries.values().stream()
-                            .filter(listener -> listener.due)
-                            .toArray(Listener[]::new),
-                    0);
+            schedule(subscribed.entries.values().stream()
+                    .filter(listener -> listener.due)
+                    .toList());
         }
     }
 
@@ -287,30 +286,39 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (event instanceof RegistryEvent.ConfigChanged changed) {
             Map<ClientId, Listener> ofKey = byKey.get(changed.change().key());
             if (ofKey != null) {
-                send(ofKey.values().toArray(new Listener[0]), 0);
+                schedule(ofKey.values());
             }
         }
     }
 
-    private void send(Listener[] all, int from) {
-        int to = Math.min(all.length, from + PUSHES_PER_TURN);
-        if (to < all.length) {
-            loop.post(() -> send(all, to));
+    /** A listener has one place in the queue, however often its entry changes meanwhile. */
+    private void schedule(Collection<Listener> listeners) {
+        List<Recipient> recipients = new ArrayList<>();
+        for (Listener listener : listeners) {
+            Pusher pusher = pusherOf(listener);
+            if (pusher != null && !listener.queued) {
+                listener.queued = true;
+                recipients.add(new Recipient(pusher, () -> {
+                    listener.queued = false;
+                    listener.attempts = 0;
+                    return send(listener);
+                }));
+            }
         }
-        for (int i = from; i < to; i++) {
-            all[i].attempts = 0;
-            send(all[i]);
+        if (!recipients.isEmpty()) {
+            pushes.queue().add(recipients, true);
         }
     }
 
-    private void send(Listener listener) {
+    /** Returns the same as a {@link PushQueue.Sender}. */
+    private long send(Listener listener) {
         Pusher pusher = pusherOf(listener);
         if (pusher == null) {
-            return;
+            return NOT_SENT;
         }
         listener.due = !pushes.canPush(pusher);
         if (listener.due) {
-            return;
+            return NOT_SENT;
         }
         stopAwaiting(listener);
         long id = pushes.acknowledgements().nextId();
@@ -327,12 +335,10 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             pushes.failed(listener.client.id, listener.named.key(), e);
         }
         if (listener.attempts < ATTEMPTS_MAX) {
-            listener.retry = loop.after(RETRY_DELAY, () -> {
-                if (listener.outstanding == id) {
-                    send(listener);
-                }
-            });
+            Recipient again = new Recipient(pusher, () -> listener.outstanding == id ? send(listener) : NOT_SENT);
+            listener.retry = loop.after(RETRY_DELAY, () -> pushes.queue().add(List.of(again), false));
         }
+        return 0;
     }
 
     /** All notifications of a listener are alike, so only the last one is awaited. */

@@ -1,20 +1,25 @@
 package io.registry.server.core.push;
 
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.push.PushBatch.Recipient;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when each service of this member is pushed.
+ * Decides when the lists and configuration notifications of this member are pushed.
  *
  * <ul>
+ *   <li>The batch of a service that keeps changing first gathers changes, for as long as {@link PushPacing} says.
  *   <li>A batch begins at once while the {@link PushBudget} has credit. Otherwise it waits, and later changes of its
  *       service merge into it, until there is credit or it is overdue. A batch that has begun is finished.
- *   <li>Batches begin in the order of their arrival, and a service has one place in that order however often it changes.
+ *   <li>Batches begin in the order of their oldest change, and a service has one place in that order however often it changes.
  *   <li>Urgent batches go before all others and are overdue sooner. They cannot starve the others: an overdue batch gets
  *       every fourth slice.
  * </ul>
@@ -55,13 +60,15 @@ final class PushQueue {
     private final long maxDelayNanos;
     private final Sender sender;
     private final PushBudget budget;
-    private final Set<PushBatch> urgent = new LinkedHashSet<>();
-    private final Set<PushBatch> ordinary = new LinkedHashSet<>();
+    private final PushPacing pacing;
+    private final SortedSet<PushBatch> urgent = new TreeSet<>(PushBatch.ORDER);
+    private final SortedSet<PushBatch> ordinary = new TreeSet<>(PushBatch.ORDER);
 
     /** The unwritten slices. */
     private final Set<Slice> window = new LinkedHashSet<>();
 
     private volatile int size;
+    private long arrivals;
     private int urgentInARow;
     private long chargedUntilNanos;
     private boolean posted;
@@ -73,53 +80,85 @@ final class PushQueue {
         this.gatherNanos = config.gather().toNanos();
         this.maxDelayNanos = config.maxDelay().toNanos();
         this.sender = sender;
+        this.pacing = new PushPacing(config.maxDelay(), nanos.getAsLong());
         this.budget = new PushBudget(loop::commands, nanos.getAsLong());
     }
 
     /** Schedules a push to all slots of a service. */
     void changed(Topic topic, boolean isUrgent) {
-        if (topic.pending != null) {
-            if (isUrgent) {
-                promote(topic.pending);
-            }
+        long now = nanos.getAsLong();
+        PushBatch batch = topic.pending;
+        if (batch == null) {
+            batch = new PushBatch(
+                    topic,
+                    now,
+                    isUrgent,
+                    () -> topic.slots.stream().map(slot -> recipient(slot, now)).toList());
+            topic.pending = batch;
+        } else if (isUrgent && !batch.urgent) {
+            withdraw(batch);
+            batch.urgent = true;
+        } else {
             return;
         }
-        long now = nanos.getAsLong();
-        PushBatch batch = new PushBatch(topic, null, now);
-        batch.urgent = isUrgent;
-        topic.pending = batch;
-        long gather = topic.gatherUntilNanos - now;
-        if (gather > 0) {
-            loop.after(Duration.ofNanos(gather), () -> enqueue(batch));
-        } else {
-            enqueue(batch);
-        }
+        long linger = isUrgent ? 0 : pacing.lingerNanos(topic, now);
+        gather(batch, Math.max(linger, topic.begunNanos + gatherNanos - now));
     }
 
     /** Schedules a push to one slot, unless the next batch of its service includes it. */
     void behind(PushSlot slot) {
         if (slot.topic.pending == null) {
-            enqueue(new PushBatch(slot.topic, slot, nanos.getAsLong()));
+            add(List.of(recipient(slot, nanos.getAsLong())), false);
         }
     }
 
-    /** Returns the number of batches that wait or run. */
+    /** Schedules any pushes. The caller must merge those that repeat. */
+    void add(List<Recipient> recipients, boolean isUrgent) {
+        enqueue(new PushBatch(null, nanos.getAsLong(), isUrgent, () -> recipients));
+    }
+
+    /** Returns the number of batches that wait for the budget or run. */
     int size() {
         return size;
     }
 
-    private void promote(PushBatch batch) {
-        if (!batch.urgent) {
-            batch.urgent = true;
-            // A batch that still gathers enters the queue later.
-            if (ordinary.remove(batch)) {
-                enqueue(batch);
-            }
+    private Recipient recipient(PushSlot slot, long sinceNanos) {
+        return new Recipient(slot.subscriber.pusher, () -> {
+            slot.changed(sinceNanos);
+            return sender.push(slot);
+        });
+    }
+
+    private void withdraw(PushBatch batch) {
+        if (batch.gathering == null) {
+            ordinary.remove(batch);
+        } else {
+            batch.gathering.cancel();
         }
     }
 
+    private void gather(PushBatch batch, long delayNanos) {
+        if (delayNanos <= 0) {
+            enqueue(batch);
+            return;
+        }
+        batch.gathering = loop.after(Duration.ofNanos(delayNanos), () -> {
+            // A timer that was cancelled may already have posted its task.
+            if (batch.gathering != null) {
+                enqueue(batch);
+            }
+        });
+    }
+
     private void enqueue(PushBatch batch) {
-        batch.dueNanos = nanos.getAsLong() + (batch.urgent ? maxDelayNanos / URGENT_DIVISOR : maxDelayNanos);
+        batch.gathering = null;
+        batch.arrival = ++arrivals;
+        batch.dueNanos =
+                batch.urgent ? nanos.getAsLong() + maxDelayNanos / URGENT_DIVISOR : batch.sinceNanos + maxDelayNanos;
+        PushBatch first = head(ordinary);
+        if (!batch.urgent && first != null && first.isRunning() && first.dueNanos - batch.dueNanos > 0) {
+            batch.dueNanos = first.dueNanos;
+        }
         (batch.urgent ? urgent : ordinary).add(batch);
         size = urgent.size() + ordinary.size();
         post();
@@ -180,6 +219,7 @@ final class PushQueue {
         if (last != null) {
             urgentInARow = anyOrdinary ? 0 : Math.min(URGENT_SLICES_IN_A_ROW, urgentInARow + 1);
             window.add(slice);
+            pacing.sent(slice.pushes, now);
             // The last write stands for all, because the transport threads have similar loads.
             last.whenWritten(() -> loop.post(() -> written(slice)));
         }
@@ -204,29 +244,27 @@ final class PushQueue {
         return first == null ? other : first;
     }
 
-    private static @Nullable PushBatch head(Set<PushBatch> lane) {
-        return lane.isEmpty() ? null : lane.iterator().next();
+    private static @Nullable PushBatch head(SortedSet<PushBatch> lane) {
+        return lane.isEmpty() ? null : lane.first();
     }
 
-    /** Pushes to the slots of a batch until it is finished or the slice is full. */
+    /** Pushes to the recipients of a batch until it is finished or the slice is full. */
     private void advance(PushBatch batch, Slice slice, long now) {
         Topic topic = batch.topic;
         if (!batch.isRunning()) {
             batch.begin();
-            if (topic.pending == batch) {
+            if (topic != null) {
                 topic.running = batch;
                 topic.pending = null;
-                topic.gatherUntilNanos = now + gatherNanos;
+                pacing.begun(topic, batch.urgent, now);
             }
         }
         while (batch.isRunning() && !slice.isFull()) {
-            PushSlot slot = batch.next();
-            slot.changed(batch.sinceNanos);
-            slice.add(slot, sender.push(slot));
+            slice.push(batch.next());
         }
         if (!batch.isRunning()) {
             (batch.urgent ? urgent : ordinary).remove(batch);
-            if (topic.running == batch) {
+            if (topic != null && topic.running == batch) {
                 topic.running = null;
             }
         }
@@ -255,9 +293,10 @@ final class PushQueue {
             this.sentNanos = sentNanos;
         }
 
-        void add(PushSlot slot, long sentBytes) {
+        void push(Recipient recipient) {
+            long sentBytes = recipient.push().getAsLong();
             if (sentBytes != Sender.NOT_SENT) {
-                last = slot.subscriber.pusher;
+                last = recipient.pusher();
                 pushes++;
                 bytes += sentBytes;
             }

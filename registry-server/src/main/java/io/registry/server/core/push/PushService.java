@@ -135,6 +135,11 @@ public final class PushService implements Consumer<RegistryEvent> {
         return acknowledgements;
     }
 
+    /** Returns the queue, whose budget configuration notifications share. */
+    PushQueue queue() {
+        return queue;
+    }
+
     /** Adds a client, which can then subscribe. */
     public void attach(ClientId client, Pusher pusher) {
         subscribers.putIfAbsent(client, new Subscriber(client, pusher));
@@ -485,7 +490,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             failed(subscriber.client, slot.topic.service, e);
             slot.lastSent = null;
             slot.retryAtMillis = clock.monotonicMillis() + config.retryDelay().toMillis();
-            postpone(slot);
+            whenDue(slot, queue::behind);
         }
         return NOT_SENT;
     }
@@ -617,7 +622,7 @@ public final class PushService implements Consumer<RegistryEvent> {
                 slot.retryAtMillis =
                         clock.monotonicMillis() + config.retryDelay().toMillis();
             }
-            postpone(slot);
+            whenDue(slot, queue::behind);
         }
     }
 

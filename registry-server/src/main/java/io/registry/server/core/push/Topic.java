@@ -3,6 +3,7 @@ package io.registry.server.core.push;
 import io.registry.api.model.ServiceKey;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,15 @@ final class Topic {
      */
     boolean protectionShown;
 
-    /** The earliest start of the next batch. */
-    long gatherUntilNanos;
+    /** When the last batch for all slots began; at first, long ago. */
+    long begunNanos;
+
+    /** How many batches that were not urgent have closely followed each other. */
+    int burst;
 
     Topic(ServiceKey service, long nowNanos) {
         this.service = service;
-        this.gatherUntilNanos = nowNanos;
+        this.begunNanos = nowNanos - TimeUnit.DAYS.toNanos(1);
     }
 
     /** Returns the time of the oldest change that has not been offered to all slots, or 0. */

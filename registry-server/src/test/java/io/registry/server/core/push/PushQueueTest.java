@@ -18,6 +18,8 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.ConnectionOperator;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.Selector;
@@ -92,10 +94,87 @@ class PushQueueTest {
 
         run(10_000, BUSY, tick -> {
             if (tick % 5 == 0) {
-                change(ORDERS);
+                register("moving", instance("127.0.0.2", 1 + tick));
                 assertThat(follower.isCurrent()).isTrue();
             }
         });
+    }
+
+    @Test
+    void aScaleOutIsPushedOnceASecondAndARemovalAtOnce() {
+        Follower follower = followOrders();
+        int before = follower.pushes;
+
+        run(9_500, 0, tick -> {
+            if (tick % 10 == 0) {
+                register("new" + tick, instance("127.0.0.3", 1 + tick));
+            }
+            assertThat(follower.lag()).isLessThanOrEqualTo(1_000);
+        });
+
+        assertThat(follower.pushes - before).isEqualTo(PushPacing.BURST + 9);
+        assertThat(follower.isCurrent()).isFalse();
+        connections.gone(publisher("a"), false);
+        assertThat(follower.isCurrent()).isTrue();
+    }
+
+    @Test
+    void onABusyMemberOnePushCarriesAStepOfARollingDeployment() {
+        Follower follower = followOrders();
+        follow(STOCK, PushPacing.BUSY_PUSHES_PER_SECOND);
+        change(STOCK);
+        register("c", instance("127.0.0.1", 3));
+        assertThat(follower.isCurrent()).as("the first step is a lone change").isTrue();
+        core.time.advance(Duration.ofSeconds(30));
+        int before = follower.pushes;
+
+        change(STOCK);
+        register("d", instance("127.0.0.1", 4));
+        core.time.advance(Duration.ofMillis(500));
+        connections.gone(publisher("a"), false);
+
+        assertThat(follower.isCurrent()).isTrue();
+        assertThat(follower.pushes - before).isOne();
+
+        register("e", instance("127.0.0.1", 5));
+        core.time.advance(Duration.ofSeconds(1));
+        assertThat(follower.isCurrent())
+                .as("an addition that no removal follows")
+                .isTrue();
+    }
+
+    @Test
+    void aRetryWaitsForTheBudget() {
+        register("a", FIRST);
+        CoreFixture.Receiver client = core.connect("refusing");
+        connections.subscribe(client.client, ORDERS, Selection.ALL);
+        ServiceKey large = service("large");
+        follow(large, 9_000);
+        int before = client.pushes.size();
+        connections.acknowledged(client.client, client.pushes.get(before - 1).id(), false);
+        change(large);
+
+        run(2_000, BUSY, tick -> {});
+        assertThat(client.pushes).hasSize(before);
+        run(MAX_DELAY, BUSY, tick -> {});
+        assertThat(client.pushes).hasSize(before + 1);
+    }
+
+    @Test
+    void configurationNotificationsAreUrgentAndMergeWhileTheyWait() {
+        ConfigKey key = new ConfigKey("", "G", "a");
+        CoreFixture.Receiver client = core.connect("listener");
+        core.configListeners.listen(
+                client.client,
+                Map.of(
+                        new ConfigListeners.Named(key, ""),
+                        new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.GRPC, "")));
+        overdraw();
+
+        run(POLL, BUSY, tick -> core.configListeners.notifyWhen(() -> true, client.client, List.of(key)));
+        assertThat(client.pushes).isEmpty();
+        run(URGENT_DELAY + TICK, BUSY, tick -> {});
+        assertThat(client.pushes).hasSize(1);
     }
 
     @Test
@@ -108,11 +187,12 @@ class PushQueueTest {
         assertThat(shareOfPushes(BUSY)).isBetween(0.04, 0.06);
     }
 
-    /** Ten services of 100 subscribers change in turn, which unmerged would take all the time. */
+    /** Services of 100 subscribers change in turn, each too often for the budget but seldom enough to stay within the delay. */
     private double shareOfPushes(int commandsPerSecond) {
-        List<ServiceKey> services = followed(10, 100);
+        List<ServiceKey> services = followed(commandsPerSecond == 0 ? 100 : 10, 100);
         IntConsumer churn = tick -> change(services.get(tick % services.size()));
-        run(3_000, commandsPerSecond, churn);
+        // Until the initial credit is spent.
+        run(15_000, commandsPerSecond, churn);
         long before = sent;
         run(10_000, commandsPerSecond, churn);
         return (double) (sent - before) / PUSHES_PER_MILLI / 10_000;
@@ -136,6 +216,7 @@ class PushQueueTest {
         core.time.advance(Duration.ofMillis(1_500));
         assertThat(watched).allMatch(Follower::isCurrent);
         assertThat(core.pushes.queued()).isZero();
+        core.time.advance(Duration.ofSeconds(1));
         change(services.get(0));
         assertThat(watched.get(0).isCurrent()).isTrue();
     }
