@@ -110,7 +110,11 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 dns,
                 config,
                 health,
-                new NamingFeature(context, udp.subscriptions(), subscribers),
+                new NamingFeature(
+                        context,
+                        udp.subscriptions(),
+                        subscribers,
+                        properties.grpcConfig().transport().compressLists()),
                 new EurekaFeature(context, Math::random, heap.allInstances()),
                 monitoring(context, base, diagnostics, subscribers, state.pushMetrics()),
                 new MirrorFeature(context, properties.mirror(), properties.massLoss(), heap.mirrorLists()),

@@ -1,9 +1,9 @@
 package io.registry.server.eureka;
 
+import io.registry.server.codec.Checksum;
+import io.registry.server.codec.Gzip;
 import io.registry.server.http.Response;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Collects the bytes of a response, and compresses them as they arrive. Beyond its limit it only counts.
  *
  * <p>The sections of a list are compressed independently, so that the next edition can copy those that have not changed.
- * They still form one gzip member, because some clients stop reading after the first.
  */
 final class Body implements AutoCloseable {
 
@@ -23,8 +22,7 @@ final class Body implements AutoCloseable {
     private static final Map<String, String> PLAIN = Map.of("Vary", VARY);
     private static final Map<String, String> COMPRESSED = Map.of("Vary", VARY, "Content-Encoding", "gzip");
 
-    /** Deflate, without a name or a time (RFC 1952). */
-    private static final byte[] GZIP_HEADER = {0x1f, (byte) 0x8b, 8, 0, 0, 0, 0, 0, 0, -1};
+    private static final byte[] NOTHING = {};
 
     /** Where in a response some applications lie. */
     private record Section(ApplicationList content, int offset, int length, Checksum plain) {}
@@ -63,7 +61,7 @@ final class Body implements AutoCloseable {
         Response last = earlier.response();
         this.bytes = new ByteArrayOutputStream(buffer.length + (last == null ? 0 : last.shared().length));
         if (encoding.gzip()) {
-            bytes.writeBytes(GZIP_HEADER);
+            bytes.writeBytes(Gzip.begin(NOTHING));
         }
     }
 
@@ -115,15 +113,7 @@ final class Body implements AutoCloseable {
         }
         cut();
         if (deflater != null) {
-            deflater.finish();
-            while (!deflater.finished()) {
-                deflate(deflater, Deflater.NO_FLUSH);
-            }
-            bytes.writeBytes(ByteBuffer.allocate(2 * Integer.BYTES)
-                    .order(ByteOrder.LITTLE_ENDIAN)
-                    .putInt(done.crc())
-                    .putInt((int) done.length())
-                    .array());
+            bytes.writeBytes(Gzip.end(done, NOTHING));
         }
         Response response = Response.shared(encoding.contentType(), bytes.toByteArray());
         return new Edition(response.with(encoding.gzip() ? COMPRESSED : PLAIN), plainBytes, sections);

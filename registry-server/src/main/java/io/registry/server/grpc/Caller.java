@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param origin for the audit log; names the user once the request is authorized
  * @param requestType the wire type, for the audit log
  */
-record Caller(Connection connection, Origin origin, String application, Credentials credentials, String requestType) {
+record Caller(
+        Connection connection,
+        Origin origin,
+        String application,
+        Credentials credentials,
+        String requestType,
+        ListCompression compression) {
 
     /** Accepts only tokens, because hashing a password would block an I/O thread that many connections share. */
-    static Caller of(Connection connection, Envelope message) {
+    static Caller of(Connection connection, Envelope message, ListCompression compression) {
         String token = message.header("accessToken");
         if (token == null || token.isEmpty()) {
             token = Credentials.bearer(message.header("Authorization"));
@@ -28,7 +34,8 @@ record Caller(Connection connection, Origin origin, String application, Credenti
                 connection.origin(),
                 connection.application(),
                 Credentials.of(token, connection.remoteIp()),
-                message.type());
+                message.type(),
+                compression);
     }
 
     ClientId client() {
@@ -42,7 +49,7 @@ record Caller(Connection connection, Origin origin, String application, Credenti
 
     Caller as(Principal user) {
         return user.isKnown()
-                ? new Caller(connection, origin.as(user.name()), application, credentials, requestType)
+                ? new Caller(connection, origin.as(user.name()), application, credentials, requestType, compression)
                 : this;
     }
 }

@@ -66,7 +66,7 @@ final class ConnectionSetup {
     }
 
     /** Ignores a malformed setup; the setup timeout then closes the transport. */
-    void accept(Connection connection, StreamWriter stream, Envelope message) {
+    void accept(Connection connection, StreamWriter stream, ListCompression compression, Envelope message) {
         ConnectionSetupRequest setup;
         try {
             if (!(PayloadDecoder.decode(message) instanceof ConnectionSetupRequest decoded)) {
@@ -89,6 +89,7 @@ final class ConnectionSetup {
         Map<String, Boolean> announced = setup.abilityTable();
         GrpcPusher pusher = new GrpcPusher(
                 stream,
+                compression,
                 pushes,
                 counters.pushes,
                 limit,

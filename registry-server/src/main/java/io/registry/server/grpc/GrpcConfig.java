@@ -25,6 +25,7 @@ public record GrpcConfig(
      * @param headerBytesMax maximum header size per call
      * @param callsMax maximum concurrent calls per connection
      * @param readyBytes pushes pause while a stream buffers more than this
+     * @param compressLists whether clients that accept gzip get lists of instances compressed
      */
     public record Transport(
             int workers,
@@ -32,11 +33,16 @@ public record GrpcConfig(
             int clientMessageBytes,
             int headerBytesMax,
             int callsMax,
-            int readyBytes) {
+            int readyBytes,
+            boolean compressLists) {
 
         /** Two workers suffice because no handler blocks. Clients use the same message limit. */
         public static final Transport DEFAULTS =
-                new Transport(2, 10 * 1024 * 1024, ClientMessageLimit.DEFAULT, 8 * 1024, 256, 32 * 1024);
+                new Transport(2, 10 * 1024 * 1024, ClientMessageLimit.DEFAULT, 8 * 1024, 256, 32 * 1024, true);
+
+        ListCompression compression() {
+            return compressLists ? ListCompression.GZIP : ListCompression.NONE;
+        }
     }
 
     /**

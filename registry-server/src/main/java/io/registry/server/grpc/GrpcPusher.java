@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class GrpcPusher implements Pusher {
 
     private final StreamWriter stream;
+    private final ListCompression compression;
     private final Pushes pushes;
     private final LongAdder sent;
     private final MessageLimit limit;
@@ -33,8 +34,15 @@ final class GrpcPusher implements Pusher {
      * @param notices whether the client understands the notice of a withheld list
      */
     GrpcPusher(
-            StreamWriter stream, Pushes pushes, LongAdder sent, MessageLimit limit, boolean changes, boolean notices) {
+            StreamWriter stream,
+            ListCompression compression,
+            Pushes pushes,
+            LongAdder sent,
+            MessageLimit limit,
+            boolean changes,
+            boolean notices) {
         this.stream = stream;
+        this.compression = compression;
         this.pushes = pushes;
         this.sent = sent;
         this.limit = limit;
@@ -89,24 +97,30 @@ final class GrpcPusher implements Pusher {
     private OutboundEnvelope encode(Push push) {
         String id = Long.toString(push.id());
         if (push instanceof Push.Service service) {
-            ServiceParts parts = ServiceParts.of(service.answer());
-            if (changes) {
-                ServicePayload payload = service.answer().payload();
-                return pushes.notifySubscriber(
-                        id, payload.revision(), payload.emptyOnPurpose(), parts.head(), parts.hosts(), parts.tail());
-            }
-            return pushes.notifySubscriber(id, parts.head(), parts.hosts(), parts.tail());
+            ServicePayload payload = service.answer().payload();
+            return compression.encode(
+                    service.answer(),
+                    parts -> changes
+                            ? pushes.notifySubscriber(
+                                    id,
+                                    payload.revision(),
+                                    payload.emptyOnPurpose(),
+                                    parts.head(),
+                                    parts.hosts(),
+                                    parts.tail())
+                            : pushes.notifySubscriber(id, parts.head(), parts.hosts(), parts.tail()));
         }
         if (push instanceof Push.Change change) {
-            ServiceParts parts = ServiceParts.of(change.answer());
-            return pushes.notifyChange(
-                    id,
-                    change.delta().from(),
-                    change.answer().payload().revision(),
-                    change.delta().edits(),
-                    parts.head(),
-                    parts.hosts(),
-                    parts.tail());
+            return compression.encode(
+                    change.answer(),
+                    parts -> pushes.notifyChange(
+                            id,
+                            change.delta().from(),
+                            change.answer().payload().revision(),
+                            change.delta().edits(),
+                            parts.head(),
+                            parts.hosts(),
+                            parts.tail()));
         }
         if (push instanceof Push.FuzzySync sync) {
             if (sync.kind() == FuzzyCatalog.Kind.CONFIGURATION) {

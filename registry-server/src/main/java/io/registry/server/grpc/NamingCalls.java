@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,8 +152,9 @@ public final class NamingCalls {
     CompletionStage<OutboundEnvelope> query(Caller caller, ServiceQueryRequest request) {
         ServiceKey service = RequestChecks.service(request);
         Selection selection = new Selection(RequestChecks.clusters(request.cluster()), request.healthyOnly());
-        ServiceParts parts = parts(caller, connections.query(caller.client(), service, selection));
-        return CompletableFuture.completedFuture(Answers.queryService(parts.head(), parts.hosts(), parts.tail()));
+        ServiceAnswer found = connections.query(caller.client(), service, selection);
+        return CompletableFuture.completedFuture(
+                encode(caller, found, parts -> Answers.queryService(parts.head(), parts.hosts(), parts.tail())));
     }
 
     /** Cancelling an unknown subscription succeeds, because old clients swap the names in that request. */
@@ -162,13 +164,13 @@ public final class NamingCalls {
         if (request.subscribe()) {
             return connections
                     .subscribe(caller.client(), service, selection)
-                    .thenApply(found -> subscribed(parts(caller, found)));
+                    .thenApply(found -> encode(caller, found, NamingCalls::subscribed));
         }
         return connections.unsubscribe(caller.client(), service, selection).thenApply(done -> {
             // Clients ignore this list, so one that is too large does not fail the request.
             ServiceAnswer found = connections.query(caller.client(), service, selection);
             boolean fits = caller.connection().limit().admits(found);
-            return subscribed(fits ? ServiceParts.of(found) : ServiceParts.withoutHosts(found));
+            return fits ? encode(caller, found, NamingCalls::subscribed) : subscribed(ServiceParts.withoutHosts(found));
         });
     }
 
@@ -176,12 +178,14 @@ public final class NamingCalls {
         return Answers.subscribeService(parts.head(), parts.hosts(), parts.tail());
     }
 
-    private static ServiceParts parts(Caller caller, ServiceAnswer found) {
+    /** A client applies its limit to the inflated message. */
+    private static OutboundEnvelope encode(
+            Caller caller, ServiceAnswer found, Function<ServiceParts, OutboundEnvelope> envelope) {
         MessageLimit limit = caller.connection().limit();
         if (!limit.admits(found)) {
             throw new MessageTooLargeException(limit.refusal(found));
         }
-        return ServiceParts.of(found);
+        return caller.compression().encode(found, envelope);
     }
 
     /** Ignores the selector that clients may send. */

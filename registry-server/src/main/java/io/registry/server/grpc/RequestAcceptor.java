@@ -46,6 +46,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final ConnectionManager manager;
     private final Authorizer authorizer;
     private final RequestTable.Targets targets;
+    private final ListCompression offered;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
     private final RateLimitedLog failureLog;
@@ -56,12 +57,14 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             Authorizer authorizer,
             NamingCalls calls,
             ConfigRequests configuration,
+            ListCompression offered,
             GrpcCounters counters,
             LongSupplier nanos) {
         this.readiness = readiness;
         this.manager = manager;
         this.authorizer = authorizer;
         this.targets = new RequestTable.Targets(calls, configuration);
+        this.offered = offered;
         this.counters = counters;
         this.nanos = nanos;
         this.failureLog = new RateLimitedLog(nanos);
@@ -76,10 +79,11 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         // Request two messages to detect a second one, which a unary call must not send.
         call.request(2);
-        return new Unary(call, connection, InboundBudget.CallTracer.KEY.get());
+        return new Unary(call, connection, offered.ifAccepted(headers), InboundBudget.CallTracer.KEY.get());
     }
 
-    private CompletionStage<OutboundEnvelope> serve(Connection connection, Envelope message) {
+    private CompletionStage<OutboundEnvelope> serve(
+            Connection connection, Envelope message, ListCompression compression) {
         String type = message.type();
         if (PayloadTypes.isClusterOnly(type)) {
             counters.unknownTypes.increment();
@@ -95,7 +99,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(unfit ? STARTING : serverCheck(connection));
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
-            return readiness.whenCurrent().thenCompose(current -> serve(connection, message));
+            return readiness.whenCurrent().thenCompose(current -> serve(connection, message, compression));
         }
         RequestTable.Row<?> row = RequestTable.find(type);
         if (row == null) {
@@ -108,11 +112,11 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(Answers.unregistered());
         }
         connection.proxyEvidence().sentRequest = true;
-        return serve(connection, message, row);
+        return serve(connection, message, compression, row);
     }
 
     private <R> CompletionStage<OutboundEnvelope> serve(
-            Connection connection, Envelope message, RequestTable.Row<R> row) {
+            Connection connection, Envelope message, ListCompression compression, RequestTable.Row<R> row) {
         R request;
         try {
             request = row.decoder().decode(message);
@@ -125,7 +129,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                             : Answers.error(PayloadError.BAD_GATEWAY, text));
         }
         connection.active(nanos.getAsLong());
-        Caller caller = Caller.of(connection, message);
+        Caller caller = Caller.of(connection, message, compression);
         AccessPolicy.Decision decision = authorizer
                 .policy()
                 .decide(
@@ -204,14 +208,20 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
+        private final ListCompression compression;
         private final InboundBudget.CallTracer tracer;
         private final OutboundResponses.Response response;
         private @Nullable Envelope message;
         private boolean refused;
 
-        Unary(ServerCall<Envelope, OutboundEnvelope> call, Connection connection, InboundBudget.CallTracer tracer) {
+        Unary(
+                ServerCall<Envelope, OutboundEnvelope> call,
+                Connection connection,
+                ListCompression compression,
+                InboundBudget.CallTracer tracer) {
             this.call = call;
             this.connection = connection;
+            this.compression = compression;
             this.tracer = tracer;
             this.response = connection.answers().begin();
         }
@@ -250,7 +260,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             String type = received.type();
             CompletionStage<OutboundEnvelope> answer;
             try {
-                answer = serve(connection, received);
+                answer = serve(connection, received, compression);
             } catch (RuntimeException e) {
                 send(type, failed(type, e));
                 return;
@@ -281,6 +291,9 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
                 return;
             }
             try {
+                if (answer.isCompressed()) {
+                    call.setCompression(ListCompression.ENCODING);
+                }
                 call.sendHeaders(new Metadata());
                 call.sendMessage(answer);
                 call.close(Status.OK, new Metadata());

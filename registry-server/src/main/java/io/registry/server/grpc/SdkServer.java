@@ -141,14 +141,16 @@ public final class SdkServer {
                 manager,
                 new IdleWatch(config, manager, counters, pushes, requestIds, timer, nanos),
                 new RightsWatch(config.idle().scanEvery(), manager, connections, authorizer, timer),
-                new RequestAcceptor(readiness, manager, authorizer, calls, configuration, counters, nanos),
-                new StreamAcceptor(
-                        setup,
+                new RequestAcceptor(
+                        readiness,
                         manager,
-                        connections,
+                        authorizer,
+                        calls,
+                        configuration,
+                        config.transport().compression(),
                         counters,
-                        nanos,
-                        config.transport().readyBytes()),
+                        nanos),
+                new StreamAcceptor(setup, manager, connections, counters, nanos, config.transport()),
                 unfinished);
     }
 
@@ -172,6 +174,7 @@ public final class SdkServer {
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .directExecutor()
                 .decompressorRegistry(decompressors)
+                .compressorRegistry(ListCompression.compressors())
                 .maxInboundMessageSize(config.transport().messageBytesMax())
                 .flowControlWindow(FLOW_WINDOW_BYTES)
                 .maxInboundMetadataSize(config.transport().headerBytesMax())

@@ -29,26 +29,21 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
     private final ConnectionOperator operator;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
-    private final int readyBytes;
+    private final GrpcConfig.Transport transport;
 
-    /**
-     * Creates the acceptor.
-     *
-     * @param readyBytes pushes pause while a stream buffers this many bytes
-     */
     StreamAcceptor(
             ConnectionSetup setup,
             ConnectionManager manager,
             ConnectionOperator operator,
             GrpcCounters counters,
             LongSupplier nanos,
-            int readyBytes) {
+            GrpcConfig.Transport transport) {
         this.setup = setup;
         this.manager = manager;
         this.operator = operator;
         this.counters = counters;
         this.nanos = nanos;
-        this.readyBytes = readyBytes;
+        this.transport = transport;
     }
 
     @Override
@@ -58,10 +53,14 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
             call.close(Status.UNAVAILABLE.withDescription("no connection is known for this transport"), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        call.setOnReadyThreshold(readyBytes);
+        ListCompression compression = transport.compression().ifAccepted(headers);
+        if (compression == ListCompression.GZIP) {
+            call.setCompression(ListCompression.ENCODING);
+        }
+        call.setOnReadyThreshold(transport.readyBytes());
         call.sendHeaders(new Metadata());
         call.request(1);
-        return new Stream(call, connection);
+        return new Stream(call, connection, compression);
     }
 
     /** Matches an acknowledgement by id, whatever its type. Unknown ids are ignored. */
@@ -108,13 +107,16 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
 
         private final ServerCall<Envelope, OutboundEnvelope> call;
         private final Connection connection;
+        private final ListCompression compression;
         private final StreamWriter writer;
         private boolean readPaused;
 
-        Stream(ServerCall<Envelope, OutboundEnvelope> call, Connection connection) {
+        Stream(ServerCall<Envelope, OutboundEnvelope> call, Connection connection, ListCompression compression) {
             this.call = call;
             this.connection = connection;
-            this.writer = new StreamWriter(call, connection.transport(), readyBytes, manager.outbound(), this::onReady);
+            this.compression = compression;
+            this.writer = new StreamWriter(
+                    call, connection.transport(), transport.readyBytes(), manager.outbound(), this::onReady);
         }
 
         @Override
@@ -127,7 +129,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
                 return;
             }
             if (message.type().equals(ConnectionSetupRequest.TYPE)) {
-                setup.accept(connection, writer, message);
+                setup.accept(connection, writer, compression, message);
                 if (!writer.isReady()) {
                     // Every setup gets a reply, so stop reading from a client that repeats it and reads nothing.
                     readPaused = true;

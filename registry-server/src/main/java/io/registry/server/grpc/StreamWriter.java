@@ -176,6 +176,7 @@ final class StreamWriter {
         }
         try {
             if (item instanceof OutboundEnvelope message) {
+                call.setMessageCompression(message.isCompressed());
                 call.sendMessage(message);
             } else if (item instanceof Status status) {
                 closed = true;

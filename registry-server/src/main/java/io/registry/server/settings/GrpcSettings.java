@@ -67,7 +67,13 @@ final class GrpcSettings {
                 DataSize.ofKilobytes(1),
                 DataSize.ofMegabytes(1));
         return new GrpcConfig.Transport(
-                workers, message, clientMessage, header, calls, GrpcConfig.Transport.DEFAULTS.readyBytes());
+                workers,
+                message,
+                clientMessage,
+                header,
+                calls,
+                GrpcConfig.Transport.DEFAULTS.readyBytes(),
+                settings.bool("registry.compress-lists", true));
     }
 
     private static GrpcConfig.Unfinished unfinished(Settings settings, HeapShares heap) {

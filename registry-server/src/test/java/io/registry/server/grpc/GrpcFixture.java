@@ -72,12 +72,19 @@ final class GrpcFixture {
                 core.operators.connections(),
                 counters,
                 nanos,
-                1);
+                new GrpcConfig.Transport(1, 1, 1, 1, 1, 1, false));
         Readiness readiness = new Readiness(() -> null);
         readiness.enter(Readiness.Phase.UP);
         Authorizer authorizer = authorizer(core);
         requests = new RequestAcceptor(
-                readiness, manager, authorizer, namingCalls(core), configCalls(core, authorizer), counters, nanos);
+                readiness,
+                manager,
+                authorizer,
+                namingCalls(core),
+                configCalls(core, authorizer),
+                ListCompression.NONE,
+                counters,
+                nanos);
         inbound = new InboundBudget(config.unfinished(), manager, counters, nanos);
         new IdleWatch(config, manager, counters, pushes, ids, core.loop, nanos).start();
     }

@@ -77,6 +77,7 @@ class RegistryPropertiesTest {
         expected.put("registry.limits.grpc-message", "10MB");
         expected.put("registry.limits.grpc-client-message", "10MB");
         expected.put("registry.limits.grpc-header", "8KB");
+        expected.put("registry.compress-lists", "true");
         expected.put("registry.limits.grpc-unfinished", "64MB");
         expected.put("registry.limits.grpc-unfinished-per-connection", "32MB");
         expected.put("registry.limits.http-connections", "8192");

@@ -3,6 +3,8 @@ package io.registry.server.testkit;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -129,14 +131,25 @@ public final class SdkConnection implements AutoCloseable {
         return NettyChannelBuilder.forAddress(new InetSocketAddress(host, grpcPort))
                 .usePlaintext()
                 .disableRetry()
-                // Fixed, so that what a client that does not read can hold is known.
+                // No compression and a fixed window, so that what a client that does not read can hold is known.
+                .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .flowControlWindow(65_535)
                 .maxInboundMessageSize(32 << 20);
     }
 
     /** Makes a fresh transport, checks the server, opens the stream, sends the setup of 2.5 and waits for its ack. */
     public static SdkConnection register(int port) {
-        SdkConnection connection = open(port);
+        return register(open(port));
+    }
+
+    /** Like {@link #register(int)}, for a client that accepts gzip. */
+    public static SdkConnection registerWithGzip(int port) {
+        return register(new SdkConnection(channel("127.0.0.1", port + 1000)
+                .decompressorRegistry(DecompressorRegistry.getDefaultInstance())
+                .build()));
+    }
+
+    private static SdkConnection register(SdkConnection connection) {
         connection.check();
         connection.setup(SETUP);
         connection.awaitPush("SetupAckRequest");

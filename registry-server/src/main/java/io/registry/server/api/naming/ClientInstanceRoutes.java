@@ -21,17 +21,19 @@ final class ClientInstanceRoutes {
     private static final Param.Given<Boolean> HEARTBEAT = Param.bool(
                     "heartBeat", "Only keep the instance at ip and port alive; code 21003 asks to register again.")
             .orElse(false);
-    private static final byte[] BEGIN = {'['};
-    private static final byte[] END = {']'};
+    private static final Response AROUND_LIST =
+            ResultBody.success(Response.json(new byte[] {'['}, ListEncoding.GAP, new byte[] {']'}));
 
     private final FormInstances forms;
     private final InstanceOperator instances;
     private final Discovery discovery;
+    private final ListEncoding encoding;
 
-    ClientInstanceRoutes(FormInstances forms, InstanceOperator instances, Discovery discovery) {
+    ClientInstanceRoutes(FormInstances forms, InstanceOperator instances, Discovery discovery, ListEncoding encoding) {
         this.forms = forms;
         this.instances = instances;
         this.discovery = discovery;
+        this.encoding = encoding;
     }
 
     void addTo(Routes routes) {
@@ -69,9 +71,7 @@ final class ClientInstanceRoutes {
 
     private Response list(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE);
-        byte[] hosts = discovery
-                .payload(service, call.params().get(InstanceParams.SELECTION))
-                .hosts();
-        return ResultBody.success(Response.json(BEGIN, hosts, END));
+        return encoding.fill(
+                call, AROUND_LIST, discovery.payload(service, call.params().get(InstanceParams.SELECTION)));
     }
 }

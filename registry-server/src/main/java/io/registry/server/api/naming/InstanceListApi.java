@@ -11,6 +11,7 @@ import io.registry.server.http.HttpCall;
 import io.registry.server.http.Param;
 import io.registry.server.http.Response;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Lists a service's instances, which also subscribes 1.x clients. All responses and pushes of one revision share the
@@ -42,11 +43,13 @@ final class InstanceListApi {
     private final HttpSubscriptions subscriptions;
     private final Switches switches;
     private final PushAgents agents;
+    private final ListEncoding encoding;
 
-    InstanceListApi(Discovery discovery, HttpSubscriptions subscriptions, Switches switches) {
+    InstanceListApi(Discovery discovery, HttpSubscriptions subscriptions, Switches switches, ListEncoding encoding) {
         this.discovery = discovery;
         this.subscriptions = subscriptions;
         this.switches = switches;
+        this.encoding = encoding;
         this.agents = new PushAgents(switches);
     }
 
@@ -60,8 +63,14 @@ final class InstanceListApi {
      * Answers with the service object.
      *
      * @param udpPort where the caller listens for pushes, or 0 if it does not
+     * @param wrap adds what the version of the API has around the object
      */
-    Response answer(HttpCall call, ServiceKey service, Selection selection, int udpPort) {
+    Response answer(HttpCall call, ServiceKey service, Selection selection, int udpPort, UnaryOperator<Response> wrap) {
+        ServiceAnswer answer = find(call, service, selection, udpPort);
+        return encoding.fill(call, wrap.apply(around(answer)), answer.payload());
+    }
+
+    private ServiceAnswer find(HttpCall call, ServiceKey service, Selection selection, int udpPort) {
         // Push only to the request's source address, so that a caller cannot direct datagrams at other hosts.
         if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(call.agent())) {
             String agent = call.agent();
@@ -74,18 +83,18 @@ final class InstanceListApi {
                             agent.substring(0, Math.min(AGENT_MAX, agent.length())),
                             call.params().get(APP))));
             if (!selection.healthyOnly()) {
-                return body(subscribed);
+                return subscribed;
             }
         }
-        return body(discovery.answer(service, selection));
+        return discovery.answer(service, selection);
     }
 
-    private Response body(ServiceAnswer answer) {
+    private Response around(ServiceAnswer answer) {
         ServiceKey service = answer.service();
         return Response.json(
                 ServiceInfoJson.head(
                         service.groupedName(), service.group(), answer.clusters(), switches.pushCacheMillis()),
-                answer.payload().hosts(),
+                ListEncoding.GAP,
                 ServiceInfoJson.tail(answer.lastRefTime(), answer.payload().reachProtectionThreshold()));
     }
 }

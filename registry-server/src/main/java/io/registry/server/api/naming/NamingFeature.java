@@ -15,11 +15,14 @@ public final class NamingFeature implements Feature {
     private final NodeContext node;
     private final HttpSubscriptions subscriptions;
     private final SubscriberSearch search;
+    private final ListEncoding encoding;
 
-    public NamingFeature(NodeContext node, HttpSubscriptions subscriptions, SubscriberSearch search) {
+    public NamingFeature(
+            NodeContext node, HttpSubscriptions subscriptions, SubscriberSearch search, boolean compressLists) {
         this.node = node;
         this.subscriptions = subscriptions;
         this.search = search;
+        this.encoding = new ListEncoding(compressLists);
     }
 
     @Override
@@ -27,7 +30,7 @@ public final class NamingFeature implements Feature {
         Discovery discovery = node.discovery();
         InstanceOperator instances = node.operators().instances();
         ServiceOperator services = node.operators().services();
-        InstanceListApi lists = new InstanceListApi(discovery, subscriptions, node.switches());
+        InstanceListApi lists = new InstanceListApi(discovery, subscriptions, node.switches(), encoding);
         HeartbeatApi heartbeats = new HeartbeatApi(instances);
         SubscriberList subscribers = new SubscriberList(search);
         FormInstances instanceForms = new FormInstances(instances, node.switches());
@@ -40,7 +43,7 @@ public final class NamingFeature implements Feature {
         new ClusterRoutes(services).addTo(routes);
         new V2InstanceRoutes(instances, discovery, lists, heartbeats, instanceForms).addTo(routes);
         new V2ServiceRoutes(serviceForms, discovery).addTo(routes);
-        new ClientInstanceRoutes(instanceForms, instances, discovery).addTo(routes);
+        new ClientInstanceRoutes(instanceForms, instances, discovery, encoding).addTo(routes);
         new AdminInstanceRoutes(instanceForms, instances, discovery).addTo(routes);
         new AdminServiceRoutes(serviceForms, discovery, subscribers).addTo(routes);
         new OverrideRoutes(node.operators().overrides()).addTo(routes);

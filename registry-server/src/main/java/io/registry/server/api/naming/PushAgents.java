@@ -33,7 +33,7 @@ final class PushAgents {
         return false;
     }
 
-    private static @Nullable String version(String agent) {
+    static @Nullable String version(String agent) {
         int mark = agent.indexOf(":v");
         return mark < 0 ? null : agent.substring(mark + 2);
     }

@@ -158,6 +158,10 @@ final class V1InstanceRoutes {
     private Response list(HttpCall call) {
         Params params = call.params();
         return instanceList.answer(
-                call, params.get(ServiceNames.SERVICE), params.get(InstanceParams.V1_SELECTION), params.get(UDP_PORT));
+                call,
+                params.get(ServiceNames.SERVICE),
+                params.get(InstanceParams.V1_SELECTION),
+                params.get(UDP_PORT),
+                bare -> bare);
     }
 }

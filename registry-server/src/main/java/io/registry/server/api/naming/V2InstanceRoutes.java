@@ -129,11 +129,12 @@ final class V2InstanceRoutes {
 
     private Response list(HttpCall call) {
         Params params = call.params();
-        return ResultBody.success(instanceList.answer(
+        return instanceList.answer(
                 call,
                 params.get(ServiceNames.SERVICE_ARGUMENT),
                 params.get(InstanceParams.SELECTION),
-                params.get(UDP_PORT)));
+                params.get(UDP_PORT),
+                ResultBody::success);
     }
 
     private Response beat(HttpCall call) {

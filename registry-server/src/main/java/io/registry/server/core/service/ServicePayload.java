@@ -1,10 +1,11 @@
 package io.registry.server.core.service;
 
+import io.registry.server.codec.Deflated;
 import io.registry.server.core.client.InstanceBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The instances of one service, revision and filter. Their JSON is joined on first use and shared by all responses and
+ * The instances of one service, revision and filter. Their JSON is joined or compressed on first use and shared by all responses and
  * pushes.
  *
  * <p><b>Threading</b>: any thread. Concurrent first readers may each join the same bytes, which is harmless.
@@ -18,6 +19,8 @@ public final class ServicePayload {
     private final boolean reachProtectionThreshold;
     private final boolean emptyOnPurpose;
     private volatile byte @Nullable [] joined;
+    private volatile @Nullable Deflated deflated;
+    private volatile boolean incompressible;
 
     ServicePayload(InstanceSnapshot snapshot, boolean reachProtectionThreshold, boolean emptyOnPurpose) {
         this.snapshot = snapshot;
@@ -55,6 +58,18 @@ public final class ServicePayload {
         if (made == null) {
             made = join();
             joined = made;
+        }
+        return made;
+    }
+
+    /** Returns the compressed {@link #hosts}, or null where that does not pay. The joined bytes are not kept for it. */
+    public @Nullable Deflated deflated() {
+        Deflated made = deflated;
+        if (made == null && length >= Deflated.PLAIN_BYTES_MIN && !incompressible) {
+            byte[] plain = joined;
+            made = Deflated.of(plain == null ? join() : plain).orElse(null);
+            deflated = made;
+            incompressible = made == null;
         }
         return made;
     }
