@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,7 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         Settings settings = Settings.withNacosVariables(environment, Machine::local);
         RegistryProperties properties = RegistryProperties.read(settings);
         checkBindable(settings, properties.address());
+        checkTemporaryDirectory();
         List<String> ofSpring = SpringSettings.filter(environment);
         if (!RegistryServer.isGeneratingBeans()) {
             StartLines.starting();
@@ -79,6 +82,15 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
             }
             throw new StartupException("argument: " + args[i].replaceFirst("(?s)=.*", "=...")
                     + " (expected: --name=value, or first of all a command that --help lists)");
+        }
+    }
+
+    /** Tomcat needs it, and would fail with a stack trace. */
+    private static void checkTemporaryDirectory() {
+        Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new StartupException(
+                    "java.io.tmpdir: " + directory + " (expected: a directory that this user may write to)");
         }
     }
 

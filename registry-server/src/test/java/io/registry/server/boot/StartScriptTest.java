@@ -27,9 +27,11 @@ class StartScriptTest {
     /** In place of a server, it prints its directory, its arguments and its settings from the environment. */
     private static final String JAVA = """
             #!/bin/sh
+            picked=$JAVA_TOOL_OPTIONS$JDK_JAVA_OPTIONS$_JAVA_OPTIONS
+            [ -z "$picked" ] || echo "Picked up $picked" >&2
             case "$*" in
                 -version) printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
-                *jarmode=tools*) mkdir app ;;
+                *jarmode=tools*) : >app/registry-server.jar ;;
                 *ArchiveClassesAtExit*)
                     env >>"${0%/bin/java}/training"
                     [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; }
@@ -89,6 +91,29 @@ class StartScriptTest {
         assertThat(second.arguments()).isEqualTo(first.arguments());
         assertThat(bin.toFile().list())
                 .containsExactlyInAnyOrder("registry", cache(bin).getFileName().toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void anAgentReachesOnlyTheServerAndKeepsItsClassArchive(String variable) throws Exception {
+        variables.put(variable, "-javaagent:first.jar");
+        Run first = run();
+        variables.put(variable, "-javaagent:second.jar");
+        Run second = run();
+
+        assertThat(second.err()).containsExactly("Picked up -javaagent:second.jar");
+        assertThat(second.arguments()).contains(FROM_ARCHIVE).isEqualTo(first.arguments());
+        assertThat(Files.readAllLines(directory.resolve("jdk/training")))
+                .filteredOn(line -> line.contains("-javaagent"))
+                .isEmpty();
+    }
+
+    @Test
+    void anUnpackedJarIsNotCopied() throws Exception {
+        Files.createFile(Files.createDirectory(installed.resolve("lib")).resolve("registry-distro-1.jar"));
+
+        assertThat(run().arguments()).contains(FROM_ARCHIVE).endsWith(bin + "/../registry-server.jar");
+        assertThat(cache(bin).resolve("app")).isEmptyDirectory();
     }
 
     @ParameterizedTest
@@ -276,7 +301,7 @@ class StartScriptTest {
                 .directory(caller.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
+        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
         builder.environment().putAll(variables);
         int status = builder.start().waitFor();
         return new Run(status, Files.readAllLines(out), Files.readAllLines(err));
