@@ -44,6 +44,9 @@
                 <copy file="${io.registry:registry-server:jar}"
                       tofile="${project.build.outputDirectory}/io/registry/junit/registry-server.jar"
                       preservelastmodified="true"/>
+                <unzip src="${io.registry:registry-server:jar}" dest="${project.build.outputDirectory}">
+                  <patternset includes="META-INF/THIRD-PARTY-NOTICES.txt"/>
+                </unzip>
               </target>
             </configuration>
           </execution>

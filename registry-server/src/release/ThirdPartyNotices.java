@@ -148,7 +148,8 @@ final class ThirdPartyNotices {
     }
 
     private String text() {
-        StringBuilder out = new StringBuilder("registry-server.jar contains these libraries, unchanged.\n");
+        StringBuilder out = new StringBuilder("registry-server.jar contains these libraries. They are unchanged, except that\n"
+                + "ratis-thirdparty-misc lacks its gRPC, its native libraries and most of its Netty.\n");
         licencesByLibrary.forEach((library, licences) -> {
             out.append('\n').append(library).append('\n');
             licences.forEach(licence -> out.append("    ").append(licence).append('\n'));

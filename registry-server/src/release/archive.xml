@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Makes the release archive and its checksum. The pom sets version, timestamp, module and target. -->
+<!-- Finishes the jar, and makes the release archive and its checksum. The pom sets version, timestamp, module and target. -->
 <project default="archive">
   <target name="archive">
     <property name="name" value="registry-${version}"/>
@@ -9,6 +9,20 @@
     <delete dir="${root}"/>
     <!-- Ant would keep one that is newer than the fixed time of its files. -->
     <delete file="${archive}"/>
+
+    <mkdir dir="${stage}"/>
+    <java sourcefile="${module}/src/release/ThirdPartyNotices.java" fork="true" failonerror="true">
+      <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+      <arg file="${target}/registry-server.jar"/>
+      <arg pathref="maven.runtime.classpath"/>
+      <arg file="${module}/src/release/licences"/>
+      <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
+    </java>
+    <java sourcefile="${module}/src/release/FinishJar.java" fork="true" failonerror="true">
+      <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.timezone=UTC"/>
+      <arg file="${target}/registry-server.jar"/>
+      <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
+    </java>
 
     <copy file="${target}/registry-server.jar" todir="${stage}"/>
     <copy file="${target}/bin/registry" todir="${stage}/bin"/>
@@ -22,14 +36,7 @@
       <fileset dir="${module}/.." includes="README*.md docs/**"/>
     </copy>
     <!-- A checkout on Windows may have other line ends. -->
-    <fixcrlf srcdir="${stage}" excludes="*.jar **/*.png" eol="lf" encoding="UTF-8"/>
-    <java sourcefile="${module}/src/release/ThirdPartyNotices.java" fork="true" failonerror="true">
-      <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
-      <arg file="${stage}/registry-server.jar"/>
-      <arg pathref="maven.runtime.classpath"/>
-      <arg file="${module}/src/release/licences"/>
-      <arg file="${stage}/THIRD-PARTY-NOTICES.txt"/>
-    </java>
+    <fixcrlf srcdir="${stage}" excludes="*.jar *.txt **/*.png" eol="lf" encoding="UTF-8"/>
 
     <!-- Fixed times, modes and owners: the same sources give the same bytes. -->
     <touch datetime="${timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
