@@ -215,6 +215,11 @@ final class RegistryNode {
         features.beforeServing();
         serve();
         closers.push(this::migrateClients);
+        if (properties.readyFile() != null) {
+            ReadyFile file = new ReadyFile(properties.readyFile(), readiness()::isReady);
+            file.start(base.threads().scheduler("registry-ready-file", 1));
+            closers.push(file::close);
+        }
     }
 
     /** Moves the clients away, then closes the parts in the reverse order of the start. Idempotent. */

@@ -45,6 +45,7 @@ import org.springframework.util.unit.DataSize;
  * @param mirror null unless this member mirrors another registry
  * @param incarnationGap how long an instance may be absent before its overrides are dropped
  * @param dns null unless its port is set
+ * @param readyFile null unless readiness is also shown by a file
  * @param rehearsal whether the process serves a few requests of its own and exits, to train a class archive
  */
 public record RegistryProperties(
@@ -74,6 +75,7 @@ public record RegistryProperties(
         AccessSettings access,
         @Nullable DnsConfig dns,
         Optional<ExtraPort> probes,
+        @Nullable Path readyFile,
         Optional<ExtraPort> eureka,
         boolean rehearsal) {
 
@@ -125,6 +127,7 @@ public record RegistryProperties(
                 AccessSettings.read(settings, address),
                 DnsSettings.read(settings, address),
                 ProbeSettings.read(settings),
+                settings.optionalPath("registry.probes.ready-file", "a file"),
                 EurekaSettings.read(settings),
                 settings.bool("registry.rehearsal", false));
         settings.refuseUnknown();

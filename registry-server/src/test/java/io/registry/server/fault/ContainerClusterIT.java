@@ -3,12 +3,16 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.github.dockerjava.api.model.Capability;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,7 +23,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 import org.testcontainers.lifecycle.Startables;
 
-/** Three nodes of the image that {@code docker/Dockerfile} makes, where a Docker engine answers. */
+/** Three nodes of the image that {@code docker/Dockerfile} makes, with a read-only root, where a Docker engine answers. */
 class ContainerClusterIT {
 
     private static final int NODES = 3;
@@ -27,19 +31,19 @@ class ContainerClusterIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration CALL_MAX = Duration.ofSeconds(5);
     private static final Path ROOT = Path.of("..");
-    private static final List<String> IN_THE_IMAGE = List.of(
-            "docker/ready", "registry-server/target/registry-server.jar", "registry-server/target/bin/registry");
 
     private static final NodeCalls CALLS = new NodeCalls();
     private static final List<GenericContainer<?>> CONTAINERS = new ArrayList<>();
 
     @BeforeAll
-    static void start() {
+    static void start() throws IOException {
         assumeTrue(DockerClientFactory.instance().isDockerAvailable(), "no Docker engine answers on this machine");
         ImageFromDockerfile image =
                 new ImageFromDockerfile().withFileFromPath("Dockerfile", ROOT.resolve("docker/Dockerfile"));
-        for (String file : IN_THE_IMAGE) {
-            image.withFileFromPath(file, ROOT.resolve(file));
+        for (String line : Files.readAllLines(ROOT.resolve("docker/Dockerfile.dockerignore"))) {
+            if (line.startsWith("!")) {
+                image.withFileFromPath(line.substring(1), ROOT.resolve(line.substring(1)));
+            }
         }
         Network network = Network.newNetwork();
         for (int i = 1; i <= NODES; i++) {
@@ -51,6 +55,9 @@ class ContainerClusterIT {
                     .withEnv("REGISTRY_CLUSTER_SECRET", "a secret of the tests")
                     .withEnv("REGISTRY_ACCESS_CLIENTS", "open")
                     .withEnv("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD)
+                    .withCreateContainerCmdModifier(create -> Objects.requireNonNull(create.getHostConfig())
+                            .withReadonlyRootfs(true)
+                            .withCapDrop(Capability.ALL))
                     .withExposedPorts(HTTP)
                     .waitingFor(Wait.forHealthcheck().withStartupTimeout(Duration.ofMinutes(3))));
         }
@@ -106,7 +113,7 @@ class ContainerClusterIT {
                         "serviceName",
                         service,
                         "ip",
-                        "192.0.2.1",
+                        "127.0.0.7",
                         "port",
                         80,
                         "ephemeral",

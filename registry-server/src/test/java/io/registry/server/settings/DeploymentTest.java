@@ -217,7 +217,8 @@ class DeploymentTest {
         assertThat(probe(container, "startupProbe")).isEqualTo(LIVENESS);
         assertThat(probe(container, "livenessProbe")).isEqualTo(LIVENESS);
         assertThat(probe(container, "readinessProbe")).isEqualTo(READINESS);
-        assertThat(read("ready")).contains("GET " + READINESS + " ");
+        assertThat(read("ready")).contains("$REGISTRY_PROBES_READY_FILE");
+        assertThat(properties(Map.of()).readyFile()).hasParentRaw(Path.of("/dev/shm"));
         assertThat(instruction("HEALTHCHECK")).endsWith("CMD [\"bin/ready\"]");
     }
 
@@ -248,8 +249,9 @@ class DeploymentTest {
     void theImageIsMadeOfWhatTheBuildMakes() {
         List<String> copied = read("Dockerfile")
                 .lines()
-                .filter(line -> line.startsWith("COPY "))
-                .map(line -> line.split(" ", -1)[2])
+                .filter(line -> line.startsWith("COPY ") && !line.contains("--from="))
+                .flatMap(line -> Stream.of(line.split(" ", -1)))
+                .filter(word -> word.matches("\\w.*/.*"))
                 .toList();
 
         assertThat(copied)
@@ -287,10 +289,11 @@ class DeploymentTest {
         return variables;
     }
 
-    /** Returns what follows the one instruction of that name. */
+    /** Returns what follows the one instruction of that name in the last stage. */
     private static String instruction(String name) {
         String whole = read("Dockerfile").replace("\\\n", " ");
-        List<String> found = whole.lines()
+        List<String> found = whole.substring(whole.lastIndexOf("\nFROM "))
+                .lines()
                 .filter(line -> line.startsWith(name + " "))
                 .map(line -> line.substring(name.length() + 1).strip())
                 .toList();

@@ -161,6 +161,7 @@ class RegistryPropertiesTest {
         expected.put("registry.dns.networks", "127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,::1,fc00::/7");
         expected.put("registry.probes.port", "");
         expected.put("registry.probes.context-path", "");
+        expected.put("registry.probes.ready-file", "");
         expected.put("registry.eureka.port", "");
         expected.put("registry.rehearsal", "false");
         assertThat(settings.standards()).containsExactlyEntriesOf(expected);
