@@ -21,16 +21,16 @@ final class ClassArchiveTraining {
     private static final List<String> CALLS = List.of(
             "GET /nacos/actuator/health/readiness",
             "GET /nacos/actuator/health/liveness",
-            "POST /nacos/v1/ns/instance?serviceName=rehearsal-http&ip=192.0.2.1&port=1",
-            "PUT /nacos/v1/ns/instance/beat?serviceName=rehearsal-http&ip=192.0.2.1&port=1",
+            "POST /nacos/v1/ns/instance?serviceName=rehearsal-http&ip=127.0.0.1&port=1",
+            "PUT /nacos/v1/ns/instance/beat?serviceName=rehearsal-http&ip=127.0.0.1&port=1",
             "GET /nacos/v1/ns/instance/list?serviceName=rehearsal-http",
             "GET /nacos/v2/ns/instance/list?serviceName=rehearsal-http",
             "GET /nacos/v3/client/ns/instance/list?serviceName=rehearsal-http",
             "GET /nacos/v1/ns/service/list?pageNo=1&pageSize=10",
             "GET /nacos/v1/ns/service/names",
-            "DELETE /nacos/v1/ns/instance?serviceName=rehearsal-http&ip=192.0.2.1&port=1",
-            "POST /nacos/v1/ns/instance?serviceName=rehearsal-kept&ip=192.0.2.2&port=1&ephemeral=false",
-            "DELETE /nacos/v1/ns/instance?serviceName=rehearsal-kept&ip=192.0.2.2&port=1&ephemeral=false",
+            "DELETE /nacos/v1/ns/instance?serviceName=rehearsal-http&ip=127.0.0.1&port=1",
+            "POST /nacos/v1/ns/instance?serviceName=rehearsal-kept&ip=127.0.0.2&port=1&ephemeral=false",
+            "DELETE /nacos/v1/ns/instance?serviceName=rehearsal-kept&ip=127.0.0.2&port=1&ephemeral=false",
             "GET /nacos/v1/console/server/state",
             "GET /nacos/actuator/prometheus");
 
