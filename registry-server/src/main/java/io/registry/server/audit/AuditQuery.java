@@ -1,6 +1,7 @@
 package io.registry.server.audit;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.event.Origin;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +36,7 @@ public record AuditQuery(
                                 && entry.namespace().equals(service.namespace())))
                 && (ip == null || entry.ip().equals(ip))
                 && (port == 0 || entry.port() == port || entry.spansPorts())
-                && (user == null || entry.user().equals(user))
+                && (user == null || Origin.isOf(entry.user(), user))
                 && (kind == null || entry.kind() == kind);
     }
 }

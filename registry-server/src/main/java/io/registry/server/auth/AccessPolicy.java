@@ -4,13 +4,13 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Accounts;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +24,23 @@ public final class AccessPolicy {
     /** The error for an authenticated user who lacks the permission. */
     public static final String NOT_ALLOWED = "authorization failed!";
 
+    private static final String NEEDS_LOGIN =
+            NOT_ALLOWED + " An API token cannot create credentials or change accounts (expected: the login of a user)";
+
+    private static final int CACHED_MAX = 16_384;
+
     private final PersistentStore store;
     private final Authenticator authenticator;
     private final AccessConfig config;
     private final DenialReport report;
     private final Consumer<? super RegistryEvent> audit;
+    private final LongSupplier wallMillis;
     private final LongAdder refused = new LongAdder();
 
     /** Replaced as a whole when the accounts change. */
-    private volatile RightsCache rightsCache = new RightsCache(Accounts.NONE, new ConcurrentHashMap<>());
+    private volatile RightsCache rightsCache = new RightsCache(Accounts.NONE, new VerifiedCache<>(CACHED_MAX));
 
-    private record RightsCache(Accounts accounts, Map<String, Rights> byUser) {}
+    private record RightsCache(Accounts accounts, VerifiedCache<Principal, Rights> byCaller) {}
 
     /**
      * The caller of a call, and whether the call is allowed.
@@ -58,11 +64,13 @@ public final class AccessPolicy {
             Authenticator authenticator,
             AccessConfig config,
             DenialReport report,
+            LongSupplier wallMillis,
             Consumer<? super RegistryEvent> audit) {
         this.store = store;
         this.authenticator = authenticator;
         this.config = config;
         this.report = report;
+        this.wallMillis = wallMillis;
         this.audit = audit;
     }
 
@@ -84,13 +92,24 @@ public final class AccessPolicy {
 
     /** Like {@link #decide}, for something that a user was granted earlier and still holds. Ignores the credentials. */
     public Decision decideAgain(Attempt attempt, Principal user, Rule rule, Resource resource) {
-        return decide(attempt, rule, Authenticator.Identity.of(user), resource);
+        return decide(
+                attempt, rule, new Authenticator.Identity(user, hasEnded(user) ? ApiTokens.ENDED : null), resource);
+    }
+
+    /** Returns whether a caller was admitted with an API token that has since expired or been revoked. */
+    public boolean hasEnded(Principal caller) {
+        Principal.Token used = caller.token();
+        if (used == null) {
+            return false;
+        }
+        ApiToken token = accounts().tokens().get(used.id());
+        return token == null || token.isExpired(wallMillis.getAsLong());
     }
 
     private Decision decide(Attempt attempt, Rule rule, Authenticator.Identity identity, Resource resource) {
         Principal principal = identity.principal();
         AccessConfig.Login login = login(rule);
-        String problem = identity.problem();
+        String problem = rule.refusesApiTokens() && principal.token() != null ? NEEDS_LOGIN : identity.problem();
         if (login == AccessConfig.Login.OPEN || (problem == null && allows(principal, rule, resource))) {
             return new Decision(principal, null);
         }
@@ -106,7 +125,7 @@ public final class AccessPolicy {
     public Decision deny(Attempt attempt, Principal principal, String why) {
         refused.increment();
         String user =
-                principal.isKnown() ? principal.name() : attempt.credentials().user();
+                principal.isKnown() ? principal.label() : attempt.credentials().user();
         audit.accept(new RegistryEvent.Refused(attempt.origin().as(user), attempt.action(), attempt.service(), why));
         return new Decision(principal, why);
     }
@@ -170,7 +189,7 @@ public final class AccessPolicy {
      * chooses what a response shows; a call is admitted by {@link #decide}.
      */
     public boolean allows(Principal principal, Rule rule, Resource resource) {
-        Rights rights = rights(principal.name());
+        Rights rights = rights(principal);
         Verb verb = rule.verb();
         if (verb != null) {
             return rights.allow(verb, resource);
@@ -183,15 +202,29 @@ public final class AccessPolicy {
     public List<Grant> grants(Principal caller) {
         return config.operators() == AccessConfig.Login.OPEN || isAdministrator(caller)
                 ? List.of(PermissionPattern.of(Resource.ALL, "rw").parts())
-                : rights(caller.name()).permissions().stream()
+                : rights(caller).permissions().stream()
                         .map(PermissionPattern::parts)
                         .distinct()
                         .toList();
     }
 
     public boolean isAdministrator(Principal principal) {
-        return principal.kind() == Principal.Kind.USER
-                && rights(principal.name()).administrator();
+        return principal.kind() == Principal.Kind.USER && rights(principal).administrator();
+    }
+
+    /**
+     * Returns the user whose account a call is about: the named one, or else the caller.
+     *
+     * @throws RegistryException {@code FORBIDDEN} if the caller names another user and is no administrator
+     */
+    public String managedUser(Principal caller, @Nullable String named) {
+        if (named == null || named.equals(caller.name())) {
+            return caller.name();
+        }
+        if (!isAdministrator(caller)) {
+            throw new RegistryException(ErrorCode.FORBIDDEN, NOT_ALLOWED);
+        }
+        return named;
     }
 
     /** Returns whether a list may show a resource to a caller. Denials are neither counted nor reported. */
@@ -202,12 +235,12 @@ public final class AccessPolicy {
     /** Returns whether a list may name a namespace to a caller: any permission within it suffices. */
     public boolean maySee(Principal caller, String namespace) {
         return config.operators() != AccessConfig.Login.REQUIRED
-                || rights(caller.name()).reach(namespace);
+                || rights(caller).reach(namespace);
     }
 
     /** Returns the namespaces that a caller's permissions name without a wildcard. They need not exist. */
     public List<String> namespacesGranted(Principal caller) {
-        return rights(caller.name()).permissions().stream()
+        return rights(caller).permissions().stream()
                 .map(PermissionPattern::namespace)
                 .filter(namespace -> !namespace.contains(Resource.ALL))
                 .toList();
@@ -233,16 +266,18 @@ public final class AccessPolicy {
         return store.state().accounts();
     }
 
-    // Compares accounts by identity: the object is replaced on each change, and {@code equals} is expensive.
-    @SuppressWarnings("ReferenceEquality")
-    private Rights rights(String user) {
+    private Rights rights(Principal caller) {
         Accounts accounts = store.state().accounts();
         RightsCache now = rightsCache;
-        if (now.accounts() != accounts) {
-            now = new RightsCache(accounts, new ConcurrentHashMap<>());
+        if (!accounts.hasRightsOf(now.accounts())) {
+            now = new RightsCache(accounts, new VerifiedCache<>(CACHED_MAX));
             rightsCache = now;
         }
-        // Bounded by the limit on users.
-        return now.byUser().computeIfAbsent(user, name -> Rights.of(accounts, name));
+        Rights rights = now.byCaller().get(caller);
+        if (rights == null) {
+            rights = Rights.of(accounts, caller);
+            now.byCaller().put(caller, rights);
+        }
+        return rights;
     }
 }

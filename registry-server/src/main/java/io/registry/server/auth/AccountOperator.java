@@ -11,6 +11,9 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.SigningKey;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AccountOperator {
 
-    private static final int USERS_MAX = 10_000;
+    static final int USERS_MAX = 10_000;
+    private static final int ROLES_MAX = 10_000;
     private static final int ROLES_PER_USER_MAX = 100;
     private static final int PERMISSIONS_MAX = 10_000;
 
@@ -39,8 +43,11 @@ public final class AccountOperator {
     private final PersistentLog log;
     private final PersistentStore store;
     private final Passwords passwords;
+    private final Set<String> mappedRoles;
 
-    public AccountOperator(PersistentLog log, PersistentStore store, Passwords passwords) {
+    /** The mapped roles are those that the settings give to groups. They exist without users. */
+    public AccountOperator(PersistentLog log, PersistentStore store, Passwords passwords, Set<String> mappedRoles) {
+        this.mappedRoles = Set.copyOf(mappedRoles);
         this.log = log;
         this.store = store;
         this.passwords = passwords;
@@ -123,24 +130,81 @@ public final class AccountOperator {
     }
 
     private String presentHash(String name) {
-        String hash = accounts().passwordHash(name);
-        if (hash.isEmpty()) {
+        Account account = accounts().user(name);
+        if (account == null) {
             throw unknown(name);
         }
-        return hash;
+        if (account.external() != null) {
+            throw invalid("username: " + name + " (expected: a local user; an external one has no password here)");
+        }
+        return account.passwordHash();
     }
 
-    private static RegistryException unknown(String name) {
+    static RegistryException unknown(String name) {
         return invalid("user " + name + " not exist!");
     }
 
-    /** Removes a user if present, and the permissions of roles that no other user has. */
+    /** Removes a user if present, with its tokens and the roles that end with it. */
     public CompletionStage<@Nullable Void> delete(String name) {
-        Account account = accounts().user(name);
-        if (name.equals(Account.ADMINISTRATOR) || account != null && account.isAdministrator()) {
-            throw invalid("cannot delete admin: " + name);
+        return log.whenCurrent(() -> {
+            Account account = accounts().user(name);
+            if (accounts().isLastLocalAdministrator(name)) {
+                throw lastAdministrator(name);
+            }
+            PersistentCommand guarded = new PersistentCommand.DeleteUser(name);
+            return defineMapped(account == null ? List.of() : account.roles())
+                    .thenCompose(defined -> account != null && account.isAdministrator()
+                            ? log.propose(guarded)
+                            : log.proposeOr(guarded, new PersistentCommand.RemoveUser(name)))
+                    .thenAccept(result -> {
+                        if (result == CommandResult.CONFLICT) {
+                            throw lastAdministrator(name);
+                        }
+                    });
+        });
+    }
+
+    private static RegistryException lastAdministrator(String name) {
+        return invalid("cannot delete admin: " + name);
+    }
+
+    /** Returns the names of all roles, sorted. */
+    public Set<String> roles() {
+        Set<String> roles = new TreeSet<>(mappedRoles);
+        roles.addAll(accounts().definedRoles());
+        accounts().users().values().forEach(user -> roles.addAll(user.roles()));
+        return roles;
+    }
+
+    public boolean outlivesUsers(String role) {
+        return role.equals(Account.ADMIN_ROLE)
+                || mappedRoles.contains(role)
+                || accounts().definedRoles().contains(role);
+    }
+
+    /** Creates a role if necessary, and lets it outlive its users. */
+    public CompletionStage<@Nullable Void> defineRole(String role) {
+        checkName("role", role);
+        checkBelow("roles", accounts().definedRoles().minus(role).size(), ROLES_MAX);
+        return propose(new PersistentCommand.DefineRole(role));
+    }
+
+    /** Removes a role with its permissions, and takes it from all users. Idempotent. */
+    public CompletionStage<@Nullable Void> deleteRole(String role) {
+        if (role.equals(Account.ADMIN_ROLE) || mappedRoles.contains(role)) {
+            throw invalid("role: " + role + " (expected: neither " + Account.ADMIN_ROLE
+                    + " nor one in registry.access.group-roles)");
         }
-        return propose(new PersistentCommand.RemoveUser(name));
+        return propose(new PersistentCommand.DeleteRole(role));
+    }
+
+    /** Stores a role of the settings only when that matters, so that a new cluster stays empty for a restore. */
+    private CompletionStage<@Nullable Void> defineMapped(List<String> roles) {
+        return CompletableFuture.allOf(roles.stream()
+                .filter(role ->
+                        mappedRoles.contains(role) && !accounts().definedRoles().contains(role))
+                .map(role -> defineRole(role).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Proposes a command whose caller is content with any result. */
@@ -150,9 +214,6 @@ public final class AccountOperator {
 
     public CompletionStage<@Nullable Void> bind(String role, String name) {
         checkName("role", role);
-        if (role.equals(Account.ADMIN_ROLE)) {
-            throw invalid("role '" + role + "' is not permitted to create!");
-        }
         Account account = accounts().user(name);
         if (account != null && !account.roles().contains(role)) {
             checkBelow("roles of " + name, account.roles().size(), ROLES_PER_USER_MAX);
@@ -167,12 +228,27 @@ public final class AccountOperator {
         });
     }
 
-    /** Removes a role from a user, and the role's permissions if no other user has it. Idempotent. */
+    /** Takes a role that was given by hand from a user. Idempotent. */
     public CompletionStage<@Nullable Void> unbind(String role, String name) {
-        if (role.equals(Account.ADMIN_ROLE)) {
-            throw invalid("role '" + role + "' stays with the administrator");
-        }
-        return propose(new PersistentCommand.UnbindRole(role, name));
+        return log.whenCurrent(() -> {
+            Account account = accounts().user(name);
+            if (account != null && account.hasRole(role) && !account.roles().contains(role)) {
+                throw invalid("role: " + role + " comes from a group of " + name + " (expected: one given by hand)");
+            }
+            return role.equals(Account.ADMIN_ROLE)
+                    ? demote(name)
+                    : defineMapped(List.of(role))
+                            .thenCompose(defined -> propose(new PersistentCommand.UnbindRole(role, name)));
+        });
+    }
+
+    private CompletionStage<@Nullable Void> demote(String name) {
+        return log.propose(new PersistentCommand.DemoteUser(name)).thenAccept(result -> {
+            if (result == CommandResult.CONFLICT) {
+                throw invalid("role '" + Account.ADMIN_ROLE + "' stays with the administrator " + name
+                        + ", who is the last local one (expected: another local administrator first)");
+            }
+        });
     }
 
     /** Grants a permission. Its action is stored in canonical spelling. */
@@ -180,11 +256,13 @@ public final class AccountOperator {
         PermissionPattern.of(asked.resource(), asked.action());
         Permission permission = canonical(asked);
         checkBelow("permissions", accounts().permissions().size(), PERMISSIONS_MAX);
-        return log.propose(new PersistentCommand.Grant(permission)).thenAccept(result -> {
-            if (result == CommandResult.ABSENT) {
-                throw invalid("role " + permission.role() + " not found!");
-            }
-        });
+        return defineMapped(List.of(permission.role()))
+                .thenCompose(defined -> log.propose(new PersistentCommand.Grant(permission)))
+                .thenAccept(result -> {
+                    if (result == CommandResult.ABSENT) {
+                        throw invalid("role " + permission.role() + " not found!");
+                    }
+                });
     }
 
     /** Revokes a permission. Idempotent. */
@@ -216,27 +294,37 @@ public final class AccountOperator {
         if (bytes == 0 || bytes > Passwords.BYTES_MAX) {
             throw invalid("password: " + bytes + " bytes (expected: 1.." + Passwords.BYTES_MAX + ")");
         }
+        if (ApiTokens.hasForm(password)) {
+            throw invalid("password: an API token (expected: another text)");
+        }
         if (password.equals(Account.ADMINISTRATOR)) {
             throw invalid("password: a well-known default (expected: another one)");
         }
     }
 
-    private static void checkName(String what, String name) {
-        boolean odd = name.chars()
-                .anyMatch(c -> Character.isISOControl(c) || Character.isWhitespace(c) || c == '"' || c == '\\');
-        if (odd || name.length() > Account.NAME_MAX) {
+    static boolean isOdd(int c) {
+        return Character.isISOControl(c) || Character.isWhitespace(c) || c == '"' || c == '\\';
+    }
+
+    static boolean isName(String name) {
+        return name.length() <= Account.NAME_MAX && name.chars().noneMatch(AccountOperator::isOdd);
+    }
+
+    public static void checkName(String what, String name) {
+        if (!isName(name)) {
+            boolean odd = name.chars().anyMatch(AccountOperator::isOdd);
             throw invalid(what + ": " + (odd ? "with a blank, a quote or a backslash" : name.length() + " characters")
                     + " (expected: at most " + Account.NAME_MAX + " characters, none of these)");
         }
     }
 
-    private static void checkBelow(String what, int count, int max) {
+    static void checkBelow(String what, int count, int max) {
         if (count >= max) {
             throw new RegistryException(ErrorCode.OVER_LIMIT, what + ": " + max + " (expected: fewer)");
         }
     }
 
-    private static RegistryException invalid(String text) {
+    static RegistryException invalid(String text) {
         return new RegistryException(ErrorCode.INVALID_PARAMETER, text);
     }
 }

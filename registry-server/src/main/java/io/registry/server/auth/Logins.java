@@ -120,6 +120,10 @@ public final class Logins implements Authenticator {
         if (user == null || password == null) {
             return Identity.unknown(NO_LOGIN);
         }
+        Identity byToken = tokens.checkAsPassword(user, password);
+        if (byToken != null) {
+            return byToken;
+        }
         Account account = account(user, password, credentials.address());
         return account == null ? Identity.unknown(WRONG_LOGIN) : Identity.of(Principal.user(account.name()));
     }
@@ -200,7 +204,9 @@ public final class Logins implements Authenticator {
     }
 
     private @Nullable Account present(String user) {
-        return user.length() > NAME_MAX ? null : store.state().accounts().user(user);
+        Account account =
+                user.length() > NAME_MAX ? null : store.state().accounts().user(user);
+        return account == null || account.external() != null ? null : account;
     }
 
     /** Returns the account if the digest was verified against its current password. */

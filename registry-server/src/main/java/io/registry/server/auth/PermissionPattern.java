@@ -6,6 +6,7 @@ import io.registry.api.model.ServiceKey;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -103,6 +104,13 @@ final class PermissionPattern {
 
     private static List<String> names(Set<Verb> verbs) {
         return verbs.stream().map(verb -> verb.name().toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /** Returns the part that allows reading, if any. */
+    Optional<PermissionPattern> readOnly() {
+        return verbs.contains(Verb.DISCOVER)
+                ? Optional.of(new PermissionPattern(namespace, group, service, naming, configuration, READ))
+                : Optional.empty();
     }
 
     Grant parts() {

@@ -5,26 +5,47 @@ import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.Permission;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The permissions of all roles of one user. */
 record Rights(boolean administrator, List<PermissionPattern> permissions) {
 
-    static final Rights NONE = new Rights(false, List.of());
-
-    static Rights of(Accounts accounts, String name) {
-        Account account = accounts.user(name);
-        if (account == null) {
-            return NONE;
-        }
+    static Rights of(Accounts accounts, Principal principal) {
+        Set<String> roles = roles(accounts.user(principal.name()), principal.roles());
         List<PermissionPattern> patterns = new ArrayList<>();
         for (Permission permission : accounts.permissions()) {
-            if (account.roles().contains(permission.role())) {
+            if (roles.contains(permission.role())) {
                 parse(permission).ifPresent(patterns::add);
             }
         }
-        return new Rights(account.isAdministrator(), patterns);
+        Rights all = new Rights(roles.contains(Account.ADMIN_ROLE), patterns);
+        return principal.isReadOnly() ? all.readOnly() : all;
+    }
+
+    private static Set<String> roles(@Nullable Account account, @Nullable Set<String> proven) {
+        if (proven == null) {
+            return account == null ? Set.of() : Set.copyOf(account.allRoles());
+        }
+        Set<String> roles = new HashSet<>(proven);
+        if (account != null && account.external() != null) {
+            roles.addAll(account.roles());
+        }
+        return roles;
+    }
+
+    /** Never administers: backups hold password hashes, and some of those calls write despite their GET. */
+    private Rights readOnly() {
+        return new Rights(
+                false,
+                administrator
+                        ? List.of(PermissionPattern.of(Resource.ALL, "r"))
+                        : permissions.stream()
+                                .flatMap(each -> each.readOnly().stream())
+                                .toList());
     }
 
     /** A permission from a newer server or an older backup may not parse. It then grants nothing. */

@@ -6,8 +6,13 @@ import org.jspecify.annotations.Nullable;
  * The access requirement of a call. Every call has one.
  *
  * @param verb the permission required on the resource; null for none
+ * @param refusesApiTokens true if the call can create access that would outlast the token or exceed it
  */
-public record Rule(Need need, @Nullable Verb verb) {
+public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
+
+    private Rule(Need need, @Nullable Verb verb) {
+        this(need, verb, false);
+    }
 
     public enum Need {
         /** No requirement. */
@@ -20,11 +25,11 @@ public record Rule(Need need, @Nullable Verb verb) {
         CHECKER,
         /** Any user, if operators must log in. */
         USER,
-        /** The administrator, if operators must log in. */
+        /** An administrator, if operators must log in. */
         NAMESPACE_ADMIN,
         /** Any user, always. */
         ACCOUNT,
-        /** The administrator, always. */
+        /** An administrator, always. */
         ADMINISTRATOR,
         /** Any user, if metrics require a login. */
         METRICS
@@ -65,6 +70,12 @@ public record Rule(Need need, @Nullable Verb verb) {
 
     /** Administration of the node, the cluster or its users. */
     public static final Rule ADMINISTER = new Rule(Need.ADMINISTRATOR, null);
+
+    /** A user sets a password or creates an API token. */
+    public static final Rule SET_CREDENTIALS = new Rule(Need.ACCOUNT, null, true);
+
+    /** Changing users, roles and permissions. */
+    public static final Rule CHANGE_ACCOUNTS = new Rule(Need.ADMINISTRATOR, null, true);
 
     public static final Rule METRICS = new Rule(Need.METRICS, null);
 }

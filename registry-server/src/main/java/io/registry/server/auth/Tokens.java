@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Authenticator.Identity;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.SigningKey;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +28,13 @@ import org.jspecify.annotations.Nullable;
  * changing the password or deleting the user invalidates it. Only the exact layout written here is accepted, and the
  * payload is parsed only after the signature is verified.
  *
+ * <p>A login with an {@link ApiTokens API token} has that token's id in place of the password version, and stands for it.
+ *
  * <p><b>Threading</b>: thread-safe. Verified tokens are cached.
  */
 public final class Tokens {
+
+    static final String EXPIRED = "token expired!";
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final int LENGTH_MAX = 2_048;
@@ -44,6 +49,7 @@ public final class Tokens {
     private static final Duration GRACE = Duration.ofSeconds(15);
 
     private final PersistentStore store;
+    private final ApiTokens apiTokens;
     private final List<SigningKey> given;
     private final Duration life;
     private final LongSupplier wallMillis;
@@ -60,6 +66,7 @@ public final class Tokens {
      */
     public Tokens(PersistentStore store, List<SigningKey> given, Duration life, LongSupplier wallMillis) {
         this.store = store;
+        this.apiTokens = new ApiTokens(store, wallMillis);
         this.given = List.copyOf(given);
         this.life = life;
         this.wallMillis = wallMillis;
@@ -81,7 +88,24 @@ public final class Tokens {
         return !given.isEmpty();
     }
 
+    ApiTokens apiTokens() {
+        return apiTokens;
+    }
+
     public String issue(Account account) {
+        return issue(account, life);
+    }
+
+    public String issue(Account account, Duration lifetime) {
+        return issue(account.name(), version(account), lifetime);
+    }
+
+    /** Issues a token that allows what an API token allows, and ends with it at the latest. */
+    public String issue(String user, Principal.Token token) {
+        return issue(user, token.id(), life);
+    }
+
+    private String issue(String user, String version, Duration lifetime) {
         SigningKey key = given.isEmpty() ? store.state().accounts().newestKey() : given.get(0);
         if (key == null) {
             throw new RegistryException(ErrorCode.NOT_READY, "no key to sign with yet, please try again later!");
@@ -93,18 +117,34 @@ public final class Tokens {
                 .endObject();
         Utf8Json payload = new Utf8Json(128)
                 .beginObject()
-                .field("sub", account.name())
-                .field("exp", wallMillis.getAsLong() / 1000 + acceptedFor().toSeconds())
-                .field("ver", version(account))
+                .field("sub", user)
+                .field(
+                        "exp",
+                        wallMillis.getAsLong() / 1000 + lifetime.plus(GRACE).toSeconds())
+                .field("ver", version)
                 .endObject();
         String signed = text(header.toBytes()) + "." + text(payload.toBytes());
         return signed + "." + text(signature(key, signed));
     }
 
+    /** Returns null unless the password has the form of an API token. */
+    public @Nullable Identity checkAsPassword(String user, String password) {
+        if (!ApiTokens.hasForm(password)) {
+            return null;
+        }
+        ApiToken token = apiTokens.find(password);
+        return token != null && token.user().equals(user) ? apiTokens.use(token) : Identity.unknown(Logins.WRONG_LOGIN);
+    }
+
+    /** Verifies a login token or an API token. */
     public Identity check(String token) {
+        if (ApiTokens.hasPrefix(token)) {
+            return apiTokens.use(apiTokens.find(token));
+        }
         Verified before = verified.get(token);
         if (before != null && isStillValid(before)) {
-            return before.identity();
+            Principal.Token source = before.identity().principal().token();
+            return source == null ? before.identity() : apiTokens.use(apiTokens.stored(source.id()));
         }
         return verify(token);
     }
@@ -151,17 +191,20 @@ public final class Tokens {
     private Identity checkClaims(String token, SigningKey key, Matcher claims, long now) {
         long end = Long.parseLong(claims.group(2)) * 1000;
         if (now >= end) {
-            return Identity.unknown("token expired!");
+            return Identity.unknown(EXPIRED);
         }
         Account account = store.state().accounts().user(claims.group(1));
         if (account == null) {
             return Identity.unknown(Logins.UNKNOWN);
         }
-        if (!version(account).equals(claims.group(3))) {
+        ApiToken source = apiTokens.stored(claims.group(3));
+        if (source == null && !version(account).equals(claims.group(3))) {
             return Identity.unknown("token invalid!");
         }
-        Identity identity = Identity.of(Principal.user(account.name()));
-        verified.put(token, new Verified(account, key, end, identity));
+        Identity identity = source == null ? Identity.of(Principal.user(account.name())) : apiTokens.use(source);
+        if (identity.problem() == null) {
+            verified.put(token, new Verified(account, key, end, identity));
+        }
         return identity;
     }
 

@@ -9,6 +9,7 @@ import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Passwords;
 import io.registry.server.auth.Secrets;
@@ -24,6 +25,7 @@ import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.settings.AccessSettings;
 import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
+import java.util.Set;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -33,6 +35,7 @@ record NodeAuth(
         DenialReport denials,
         AccessPolicy policy,
         AccountOperator accounts,
+        ExternalUsers externalUsers,
         AdminBootstrap bootstrap,
         AuthFilter http) {
 
@@ -67,6 +70,7 @@ record NodeAuth(
                 authenticator,
                 settings.config(),
                 denials,
+                clock::wallMillis,
                 audit.andThen(diagnostics.denied()).andThen(diagnostics.recent()));
         AuthFilter http = new AuthFilter(
                 new AccessGuard(policy),
@@ -85,6 +89,14 @@ record NodeAuth(
                 System.out::println,
                 Terminal.isWatched() ? null : passwordFile);
         return new NodeAuth(
-                secrets, tokens, logins, denials, policy, new AccountOperator(log, store, passwords), bootstrap, http);
+                secrets,
+                tokens,
+                logins,
+                denials,
+                policy,
+                new AccountOperator(log, store, passwords, Set.of()),
+                new ExternalUsers(log, store, secrets),
+                bootstrap,
+                http);
     }
 }

@@ -120,7 +120,13 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 new MirrorFeature(context, properties.mirror(), properties.massLoss(), heap.mirrorLists()),
                 cluster,
                 new AccountFeature(
-                        context, auth.accounts(), auth.logins(), auth.tokens(), auth.secrets(), auth.denials()),
+                        context,
+                        auth.accounts(),
+                        auth.externalUsers(),
+                        auth.logins(),
+                        auth.tokens(),
+                        auth.secrets(),
+                        auth.denials()),
                 maintenance(context, base, state.raft(), setLogLevel),
                 new ConsoleFeature(
                         context,

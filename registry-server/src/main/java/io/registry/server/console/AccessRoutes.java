@@ -107,7 +107,7 @@ final class AccessRoutes {
                 line.count(),
                 line.lastMillis(),
                 account != null && policy.allows(Principal.user(line.user()), line.rule(), line.resource()),
-                account == null ? List.of() : List.copyOf(account.roles()));
+                account == null ? List.of() : account.allRoles());
     }
 
     private Operation denialsOperation() {

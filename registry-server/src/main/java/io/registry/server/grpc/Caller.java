@@ -49,7 +49,7 @@ record Caller(
 
     Caller as(Principal user) {
         return user.isKnown()
-                ? new Caller(connection, origin.as(user.name()), application, credentials, requestType, compression)
+                ? new Caller(connection, origin.as(user.label()), application, credentials, requestType, compression)
                 : this;
     }
 }

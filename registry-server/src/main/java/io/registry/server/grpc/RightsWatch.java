@@ -22,11 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes connections whose user was deleted or lost a permission in use. Instances, subscriptions, listeners and
+ * Closes connections whose user was deleted or lost a permission in use, or whose API token has ended.
+ * Instances, subscriptions, listeners and
  * watches last as long as their connection and are authorized only once. The client may reconnect with its remaining
- * permissions. A changed password or an expired token closes nothing, because that would take running applications down.
+ * permissions. A changed password or an expired login closes nothing, because that would take running applications down.
  *
- * <p>A round costs one comparison. After accounts change, every connection is checked twice.
+ * <p>A round looks only at API tokens. After accounts change, every connection is checked twice.
  *
  * <p><b>Threading</b>: rounds run on the timer, one at a time.
  */
@@ -39,13 +40,13 @@ final class RightsWatch {
     private final ConnectionOperator operator;
     private final Authorizer authorizer;
     private final DistroTimer timer;
-    private @Nullable Accounts seen;
+    private Accounts seen = Accounts.NONE;
 
     /** Whether a second pass is due. A request authorized just before the change may take effect after the first. */
     private boolean again;
 
     /** Connections still to check. An overloaded loop rejects a check, and the next round retries it. */
-    private Set<Connection> unchecked = Set.of();
+    private Set<Connection> unchecked = ConcurrentHashMap.newKeySet();
 
     private volatile boolean stopped;
 
@@ -63,15 +64,15 @@ final class RightsWatch {
     }
 
     void start() {
-        timer.after(every, this::round);
+        if (authorizer.policy().clientsMustLogIn()) {
+            timer.after(every, this::round);
+        }
     }
 
     void stop() {
         stopped = true;
     }
 
-    // {@link Accounts} is immutable, so comparing references detects a change.
-    @SuppressWarnings("ReferenceEquality")
     private void round() {
         if (stopped) {
             return;
@@ -79,14 +80,14 @@ final class RightsWatch {
         timer.after(every, this::round);
         AccessPolicy policy = authorizer.policy();
         Accounts now = policy.accounts();
-        if (now != seen || again) {
-            again = now != seen;
+        boolean changed = !now.hasRightsOf(seen);
+        if (changed || again) {
+            again = changed;
             seen = now;
-            Set<Connection> all = ConcurrentHashMap.newKeySet();
-            if (policy.clientsMustLogIn()) {
-                all.addAll(manager.all());
-            }
-            unchecked = all;
+            unchecked = ConcurrentHashMap.newKeySet();
+            unchecked.addAll(manager.all());
+        } else {
+            manager.all().stream().filter(each -> policy.hasEnded(each.user())).forEach(unchecked::add);
         }
         Set<Connection> pending = unchecked;
         pending.forEach(connection -> check(connection, pending));
@@ -103,7 +104,7 @@ final class RightsWatch {
             if (revoked != null) {
                 LOG.info(
                         "connection closed, permission revoked: user={} client={} {} {}",
-                        user.name(),
+                        user.label(),
                         connection.client(),
                         revoked.what(),
                         revoked.about());

@@ -24,6 +24,10 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
 
     public static final Access ADMINISTER = of(Rule.ADMINISTER, Subject.ALL);
 
+    public static final Access SET_CREDENTIALS = of(Rule.SET_CREDENTIALS, Subject.ALL);
+
+    public static final Access CHANGE_ACCOUNTS = of(Rule.CHANGE_ACCOUNTS, Subject.ALL);
+
     public static final Access METRICS = of(Rule.METRICS, Subject.ALL);
 
     public static Access register(Subject subject) {

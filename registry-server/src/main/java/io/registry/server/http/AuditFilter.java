@@ -61,6 +61,9 @@ public final class AuditFilter implements CallListener {
             "redirectAddress",
             "loaderFactor",
             "username",
+            "name",
+            "readOnly",
+            "source",
             "role",
             "resource",
             "action");

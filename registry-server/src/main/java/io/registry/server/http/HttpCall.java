@@ -155,7 +155,7 @@ public final class HttpCall {
 
     /** Returns the caller as the audit log records it. */
     public Origin origin() {
-        return Origin.of(Origin.Protocol.HTTP, remoteAddress).as(caller.isKnown() ? caller.name() : null);
+        return Origin.of(Origin.Protocol.HTTP, remoteAddress).as(caller.isKnown() ? caller.label() : null);
     }
 
     /** Returns the decoded segment of the path that the route names like this parameter. */

@@ -2,6 +2,7 @@ package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
@@ -95,6 +96,14 @@ final class BackupCoverage implements StateCodec.Records {
 
     @Override
     public void setting(String entry, String value) {}
+
+    @Override
+    public void role(String role) {}
+
+    @Override
+    public void token(ApiToken token) {
+        related |= state.accounts().has(token);
+    }
 
     @Override
     public void permission(Permission permission) {}

@@ -5,6 +5,7 @@ import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigEntry;
@@ -212,6 +213,18 @@ public record BackupFile(
             users++;
             heapBytes += StateBytes.user(account);
             changes.account(account);
+        }
+
+        @Override
+        public void role(String role) {
+            heapBytes += StateBytes.role(role);
+            changes.role(role);
+        }
+
+        @Override
+        public void token(ApiToken token) {
+            heapBytes += StateBytes.token(token);
+            changes.token(token);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.registry.server.storage;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -92,6 +93,16 @@ final class MissingRecords implements StateCodec.Records {
                                 || here.passwordHash().equals(account.passwordHash())),
                 "user",
                 account.name());
+    }
+
+    @Override
+    public void role(String role) {
+        expect(state.accounts().definedRoles().contains(role), "role", role);
+    }
+
+    @Override
+    public void token(ApiToken token) {
+        expect(state.accounts().has(token), "token of", token.user());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -117,12 +118,12 @@ public final class Restore {
             steps.trimHistory(0);
         }
         // Proposals in flight may commit in any order, so a command waits for the stage that creates its target.
-        List<PersistentCommand> roles = new ArrayList<>();
+        List<PersistentCommand> ofUsers = new ArrayList<>();
         List<PersistentCommand> permissions = new ArrayList<>();
         List<PersistentCommand> administrator = new ArrayList<>();
         file.read(new StateCommands(command -> {
-            if (command instanceof PersistentCommand.BindRole) {
-                roles.add(command);
+            if (command instanceof PersistentCommand.BindRole || command instanceof PersistentCommand.CreateToken) {
+                ofUsers.add(command);
             } else if (command instanceof PersistentCommand.Grant) {
                 permissions.add(command);
             } else if (command instanceof PersistentCommand.PutUser user
@@ -138,12 +139,17 @@ public final class Restore {
             }
         }));
         steps.finish();
-        steps.stage(roles);
+        steps.stage(ofUsers);
         steps.stage(permissions);
         MissingRecords missing = new MissingRecords(steps.currentState());
         file.read(missing);
         if (!missing.isEmpty()) {
             throw steps.unfinished(ErrorCode.ILLEGAL_STATE, missing.describe() + "; something else writes here");
+        }
+        PersistentCommand retirement = comparison.retirement();
+        if (retirement != null) {
+            // Before its password, which those may know who must not administer.
+            var unused = steps.await(log.propose(retirement));
         }
         steps.stage(administrator);
     }
@@ -200,7 +206,7 @@ public final class Restore {
 
         private void awaitOldest() {
             Pending oldest = pending.remove();
-            // A conflict is a role that an earlier attempt has bound, or a version that the last check reports.
+            // A conflict is a role or token of an earlier attempt, or a version that the last check reports.
             if (await(oldest.result()) == CommandResult.ABSENT) {
                 throw unfinished(ErrorCode.ILLEGAL_STATE, "a user or role was removed meanwhile");
             }
@@ -242,9 +248,13 @@ public final class Restore {
         private int switches;
         private int users;
         private int permissions;
+        private int roles;
+        private int tokens;
         private int configuration;
         private int drains;
         private int importMarks;
+        private @Nullable Account firstAdministrator;
+        private boolean hasAdministrator;
 
         Comparison(PersistentState present) {
             this.present = present;
@@ -255,13 +265,29 @@ public final class Restore {
                     && namespaces == present.namespaces().size()
                     && switches == present.switches().size()
                     && users == usersOf(present)
+                    && roles == present.accounts().definedRoles().size()
+                    && tokens == present.accounts().tokens().size()
                     && permissions == present.accounts().permissions().size()
                     && configuration == present.configuration().size()
                     && drains == present.drains().size()
                     && importMarks == present.importMarks().size();
         }
 
-        /** Excludes the administrator, which every cluster has and the backup overwrites. */
+        /** Returns what deletes or demotes the new cluster's administrator, if others have replaced it in the backup. */
+        @Nullable
+        PersistentCommand retirement() {
+            if (!hasAdministrator || present.accounts().user(Account.ADMINISTRATOR) == null) {
+                return null;
+            }
+            if (firstAdministrator == null) {
+                return new PersistentCommand.DeleteUser(Account.ADMINISTRATOR);
+            }
+            return firstAdministrator.isAdministrator()
+                    ? null
+                    : new PersistentCommand.DemoteUser(Account.ADMINISTRATOR);
+        }
+
+        /** Excludes the administrator, which every new cluster has and the backup overwrites. */
         private static long usersOf(PersistentState state) {
             return state.accounts().users().keySet().stream()
                     .filter(name -> !name.equals(Account.ADMINISTRATOR))
@@ -304,12 +330,30 @@ public final class Restore {
 
         @Override
         public void account(Account account) {
+            hasAdministrator |= account.isAdministrator();
+            if (account.name().equals(Account.ADMINISTRATOR)) {
+                firstAdministrator = account;
+            }
             Account here = present.accounts().user(account.name());
             if (here != null
                     && !here.name().equals(Account.ADMINISTRATOR)
                     && here.passwordHash().equals(account.passwordHash())
                     && account.roles().containsAll(here.roles())) {
                 users++;
+            }
+        }
+
+        @Override
+        public void role(String role) {
+            if (present.accounts().definedRoles().contains(role)) {
+                roles++;
+            }
+        }
+
+        @Override
+        public void token(ApiToken token) {
+            if (present.accounts().has(token)) {
+                tokens++;
             }
         }
 

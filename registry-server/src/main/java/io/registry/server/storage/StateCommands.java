@@ -2,6 +2,7 @@ package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
@@ -61,8 +62,22 @@ final class StateCommands implements StateCodec.Records {
 
     @Override
     public void account(Account account) {
-        changes.accept(new PersistentCommand.PutUser(account.name(), account.passwordHash(), null));
+        Account.External external = account.external();
+        changes.accept(
+                external == null
+                        ? new PersistentCommand.PutUser(account.name(), account.passwordHash(), null)
+                        : new PersistentCommand.PutExternalUser(account.name(), account.passwordHash(), external));
         account.roles().forEach(role -> changes.accept(new PersistentCommand.BindRole(role, account.name())));
+    }
+
+    @Override
+    public void role(String role) {
+        changes.accept(new PersistentCommand.DefineRole(role));
+    }
+
+    @Override
+    public void token(ApiToken token) {
+        changes.accept(new PersistentCommand.CreateToken(token));
     }
 
     @Override

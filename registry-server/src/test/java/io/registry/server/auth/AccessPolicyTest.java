@@ -15,6 +15,7 @@ class AccessPolicyTest {
                 credentials -> Authenticator.Identity.of(Principal.user("bob")),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0),
+                () -> 0,
                 denial -> {});
 
         Attempt attempt = new Attempt(Credentials.of("a token", "127.0.0.1"), CoreFixture.CALLER, "test", null);

@@ -8,6 +8,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentStore;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +21,7 @@ class AccountOperatorTest {
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);
-    private final AccountOperator accounts = new AccountOperator(log, store, new NumberedHashes());
+    private final AccountOperator accounts = new AccountOperator(log, store, new NumberedHashes(), Set.of("mapped"));
 
     @BeforeEach
     void thereIsBob() {

@@ -66,6 +66,7 @@ final class EurekaMember {
                 credentials -> Authenticator.Identity.unknown("no logins"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0),
+                () -> 0,
                 event -> {});
         EurekaApi api = new EurekaApi(
                 discovery,

@@ -95,6 +95,7 @@ final class GrpcFixture {
                 credentials -> Authenticator.Identity.unknown("user not found!"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0),
+                () -> 0,
                 denial -> {});
         return new Authorizer(policy, event -> core.witness.accept(event));
     }

@@ -44,6 +44,7 @@ class RightsWatchTest {
                 credentials -> Authenticator.Identity.unknown("not asked here"),
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
                 new DenialReport(node.core.time::wallMillis),
+                node.core.time::wallMillis,
                 denial -> {});
         user("bob");
         user("alice");

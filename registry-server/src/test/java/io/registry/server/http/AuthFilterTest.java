@@ -22,6 +22,7 @@ class AuthFilterTest {
             credentials -> Authenticator.Identity.unknown("user not found!"),
             new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED),
             new DenialReport(() -> 0),
+            () -> 0,
             noted::add);
     private final AuthFilter auth =
             new AuthFilter(new AccessGuard(policy), new Silent(), new CrossSiteCheck(List.of()));

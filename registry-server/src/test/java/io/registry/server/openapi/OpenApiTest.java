@@ -103,6 +103,10 @@ class OpenApiTest {
                         "/v3/auth/user/list",
                         "/v3/auth/role/list",
                         "/v3/auth/permission/list",
+                        "/v3/auth/token/list",
+                        "/v3/auth/account",
+                        "/v3/auth/account/list",
+                        "/v3/auth/role/definition/list",
                         "/v3/auth/key");
         assertThat(paths(Watch.ACROSS_MEMBERS))
                 .containsExactlyInAnyOrder(

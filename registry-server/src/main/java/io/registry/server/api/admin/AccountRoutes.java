@@ -38,7 +38,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Users, roles, permissions and keys, for the administrator; in two versions that differ in their paths and envelopes. */
+/** Users, roles, permissions and keys, for administrators; in two versions that differ in their paths and envelopes. */
 final class AccountRoutes {
 
     private static final Param.Given<String> USER = RequiredParams.of(Param.text("username", "The user."));
@@ -50,7 +50,7 @@ final class AccountRoutes {
     private static final Param.Given<String> HASH =
             RequiredParams.credential("passwordHash", "A bcrypt hash with a cost from 4 to 12, as Nacos lists it.");
     private static final Param.Given<Boolean> OVERWRITE = Param.bool(
-                    "overwrite", "Whether an existing user gets the password. The administrator never does.")
+                    "overwrite", "Whether an existing user gets the password. The user nacos never does.")
             .orElse(false);
     private static final Param<String> RESOURCE = Param.text(
             "resource", "namespace:group:naming/service or namespace:group:config/dataId, with * as wildcard.");
@@ -141,8 +141,9 @@ final class AccountRoutes {
         addPermissionWrites(routes.under("/v3/auth/permission", Access.ADMINISTER), Version.V3)
                 .get("/list", permissionsV3Operation(), Watch.LOCAL)
                 .get("", isGrantedOperation());
-        routes.under("/v3/auth/user/hash", Access.ADMINISTER.audited(Audit.ALWAYS))
+        routes.under("/v3/auth/user/hash", Access.CHANGE_ACCOUNTS.audited(Audit.ALWAYS))
                 .post("", importUserOperation())
+                .with(Access.ADMINISTER.audited(Audit.ALWAYS))
                 .get("/list", hashesOperation());
         routes.under("/v3/auth/key", Access.ADMINISTER)
                 .get("", keysOperation(), Watch.LOCAL)
@@ -151,22 +152,20 @@ final class AccountRoutes {
 
     private void addUsers(RouteGroup group, Version version, String listPath, Watch watch) {
         group.with(Access.OPEN).post("/admin", administratorExistsOperation(version));
-        group.post("", createUserOperation(version));
-        group.with(Access.OWN_ACCOUNT).put("", changePasswordOperation(version));
-        group.delete("", deleteUserOperation(version))
-                .get("/search", userNamesOperation(version))
-                .get(listPath, usersOperation(version), watch);
+        group.with(Access.CHANGE_ACCOUNTS).post("", createUserOperation(version));
+        group.with(Access.SET_CREDENTIALS).put("", changePasswordOperation(version));
+        group.with(Access.CHANGE_ACCOUNTS).delete("", deleteUserOperation(version));
+        group.get("/search", userNamesOperation(version)).get(listPath, usersOperation(version), watch);
     }
 
     private void addRoles(RouteGroup group, Version version, String listPath, Watch watch) {
-        group.post("", bindOperation(version))
-                .delete("", unbindOperation(version))
-                .get("/search", roleNamesOperation(version))
-                .get(listPath, rolesOperation(version), watch);
+        group.with(Access.CHANGE_ACCOUNTS).post("", bindOperation(version)).delete("", unbindOperation(version));
+        group.get("/search", roleNamesOperation(version)).get(listPath, rolesOperation(version), watch);
     }
 
     private RouteGroup addPermissionWrites(RouteGroup group, Version version) {
-        return group.post("", grantOperation(version)).delete("", revokeOperation(version));
+        group.with(Access.CHANGE_ACCOUNTS).post("", grantOperation(version)).delete("", revokeOperation(version));
+        return group;
     }
 
     private static ParamGroup<Permission> permission(Param.Given<String> resource, Param.Given<String> action) {
@@ -178,7 +177,7 @@ final class AccountRoutes {
     }
 
     private static Operation administratorExistsOperation(Version version) {
-        return Operation.of("Answers code 409: the administrator always exists.", call -> administratorExists(version))
+        return Operation.of("Answers code 409: an administrator always exists.", call -> administratorExists(version))
                 .returnsBare(V1Result.class, String.class);
     }
 
@@ -197,7 +196,9 @@ final class AccountRoutes {
 
     private String create(HttpCall call, Version version) {
         String name = call.params().get(USER);
-        if (version == Version.V1 && name.equals(Account.ADMINISTRATOR)) {
+        if (version == Version.V1
+                && name.equals(Account.ADMINISTRATOR)
+                && accounts.accounts().user(name) != null) {
             throw new RejectedRequest(conflict("User `" + name + "` is the administrator and is there already"));
         }
         call.await(accounts.create(name, call.params().get(PASSWORD)));
@@ -221,11 +222,8 @@ final class AccountRoutes {
     }
 
     private String changePassword(HttpCall call) {
-        String name = call.params().get(USER);
+        String name = policy.managedUser(call.caller(), call.params().get(USER));
         boolean own = call.caller().name().equals(name);
-        if (!own && !policy.isAdministrator(call.caller())) {
-            throw new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
-        }
         String password = call.params().get(NEW_PASSWORD);
         call.await(own ? accounts.changePassword(name, password) : accounts.resetPassword(name, password));
         return "update user ok!";
@@ -323,7 +321,7 @@ final class AccountRoutes {
                 .params(OF_USER, SEARCH, PAGING, USER_SORT);
     }
 
-    /** The administrator comes first, as the oldest account. */
+    /** Administrators come first. */
     private Page<UserRow> users(Params params) {
         List<UserRow> rows = accounts.accounts().users().values().stream()
                 .filter(matching(params, OF_USER, Account::name))
@@ -337,7 +335,7 @@ final class AccountRoutes {
     private Operation hashesOperation() {
         return Version.V3
                 .read(
-                        "Lists the users other than the administrator, with the hashes of their passwords.",
+                        "Lists the local users other than nacos, with the hashes of their passwords.",
                         this::hashes,
                         Page.class,
                         HashRow.class)
@@ -346,7 +344,7 @@ final class AccountRoutes {
 
     private Page<HashRow> hashes(Params params) {
         List<Account> users = accounts.accounts().users().values().stream()
-                .filter(user -> !user.isAdministrator())
+                .filter(user -> user.external() == null && !user.name().equals(Account.ADMINISTRATOR))
                 .toList();
         return PageBody.rows(params.get(PAGING).of(users), user -> new HashRow(user.name(), user.passwordHash()));
     }
@@ -412,12 +410,7 @@ final class AccountRoutes {
 
     private List<String> roleNames(Params params) {
         String part = params.get(ROLE_PART);
-        return accounts.accounts().users().values().stream()
-                .flatMap(user -> user.roles().stream())
-                .filter(name -> name.contains(part))
-                .distinct()
-                .sorted()
-                .toList();
+        return accounts.roles().stream().filter(name -> name.contains(part)).toList();
     }
 
     /** Filters by exact name, or by wildcard pattern if {@code search=blur}. */

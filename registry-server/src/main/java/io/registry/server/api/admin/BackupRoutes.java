@@ -124,7 +124,8 @@ final class BackupRoutes {
     void addTo(Routes routes) {
         RouteGroup group = routes.under("/v3/admin/core/ops", Access.ADMINISTER);
         group.with(Access.ADMINISTER.audited(Audit.ALWAYS)).get("/backup", exportOperation());
-        group.post("/restore", restoreOperation()).get("/restore", progressOperation());
+        group.with(Access.CHANGE_ACCOUNTS).post("/restore", restoreOperation());
+        group.get("/restore", progressOperation());
     }
 
     private Operation exportOperation() {

@@ -2,7 +2,10 @@ package io.registry.server.api.admin;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.Logins;
+import io.registry.server.auth.Principal;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.Account;
@@ -29,11 +32,13 @@ final class LoginRoutes {
 
     private final Logins logins;
     private final Tokens tokens;
+    private final AccessPolicy policy;
     private final Readiness readiness;
 
-    LoginRoutes(Logins logins, Tokens tokens, Readiness readiness) {
+    LoginRoutes(Logins logins, Tokens tokens, AccessPolicy policy, Readiness readiness) {
         this.logins = logins;
         this.tokens = tokens;
+        this.policy = policy;
         this.readiness = readiness;
     }
 
@@ -55,12 +60,28 @@ final class LoginRoutes {
         if (readiness.phase() == Readiness.Phase.STARTING) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
         }
+        Authenticator.Identity byToken = tokens.checkAsPassword(user, password);
+        if (byToken != null) {
+            return loginWithApiToken(byToken);
+        }
         Account account = logins.account(user, password, call.remoteAddress());
         if (account == null) {
             return Response.text(403, Logins.WRONG_LOGIN);
         }
         String token = tokens.issue(account);
         return RecordJson.bare(new Login(token, tokens.life().toSeconds(), account.isAdministrator(), account.name()))
+                .withBearer(token);
+    }
+
+    private Response loginWithApiToken(Authenticator.Identity identity) {
+        Principal caller = identity.principal();
+        Principal.Token source = caller.token();
+        if (source == null) {
+            return Response.text(403, String.valueOf(identity.problem()));
+        }
+        String token = tokens.issue(caller.name(), source);
+        return RecordJson.bare(
+                        new Login(token, tokens.life().toSeconds(), policy.isAdministrator(caller), caller.name()))
                 .withBearer(token);
     }
 }

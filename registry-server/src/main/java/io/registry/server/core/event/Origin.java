@@ -3,6 +3,7 @@ package io.registry.server.core.event;
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,24 @@ public record Origin(
         @Nullable String user,
         @Nullable NodeId via) {
 
-    /** Truncates a name that is longer than any account's. */
+    /** A user's name has no blank, so none reads like a token. */
+    private static final String TOKEN = " (token ";
+
+    private static final int USER_MAX = Account.NAME_MAX + TOKEN.length() + ApiToken.NAME_MAX + 1;
+
+    /** Truncates a name that is longer than any caller's. */
     public Origin {
-        user = user == null ? null : UntrustedText.truncate(user, Account.NAME_MAX);
+        user = user == null ? null : UntrustedText.truncate(user, user.contains(TOKEN) ? USER_MAX : Account.NAME_MAX);
+    }
+
+    /** Names a user who acts through an API token. */
+    public static String label(String user, String token) {
+        return user + TOKEN + token + ")";
+    }
+
+    /** Returns whether a recorded caller is the given one, or a token of that user. */
+    public static boolean isOf(String recorded, String user) {
+        return recorded.equals(user) || recorded.startsWith(user) && recorded.startsWith(TOKEN, user.length());
     }
 
     public enum Protocol {

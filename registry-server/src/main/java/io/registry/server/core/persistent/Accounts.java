@@ -8,17 +8,24 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * All users, permissions and signing keys, as an immutable value. Updates are idempotent and ignore missing targets. A
- * role exists while a user has it. Its permissions are deleted with it, so a later role of the same name starts with
- * none.
+ * All users, roles, permissions, API tokens and signing keys, as an immutable value. Updates are idempotent and ignore
+ * missing targets. A role exists while it is defined or a user has it. Its permissions are deleted with it, so a later
+ * role of the same name starts with none.
  *
  * @param users by name
  * @param keys by id
+ * @param definedRoles those that outlive their users
+ * @param tokens by id
  */
 public record Accounts(
-        TreePMap<String, Account> users, TreePSet<Permission> permissions, TreePMap<String, SigningKey> keys) {
+        TreePMap<String, Account> users,
+        TreePSet<Permission> permissions,
+        TreePMap<String, SigningKey> keys,
+        TreePSet<String> definedRoles,
+        TreePMap<String, ApiToken> tokens) {
 
-    public static final Accounts NONE = new Accounts(TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
+    public static final Accounts NONE =
+            new Accounts(TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
 
     public @Nullable Account user(String name) {
         return users.get(name);
@@ -31,7 +38,56 @@ public record Accounts(
     }
 
     public boolean hasRole(String role) {
-        return users.values().stream().anyMatch(user -> user.roles().contains(role));
+        return definedRoles.contains(role)
+                || users.values().stream().anyMatch(user -> user.roles().contains(role));
+    }
+
+    /** Returns whether no user or permission has changed between two states. Compares references, which is quick. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean hasRightsOf(Accounts other) {
+        return users == other.users && permissions == other.permissions;
+    }
+
+    /** Scans the users for the one with this id at a source. */
+    public @Nullable Account external(String source, String id) {
+        for (Account user : users.values()) {
+            Account.External external = user.external();
+            if (external != null
+                    && external.id().equals(id)
+                    && external.source().equals(source)) {
+                return user;
+            }
+        }
+        return null;
+    }
+
+    /** Only a local administrator can log in while the directory or provider is down. */
+    public boolean isLastLocalAdministrator(String name) {
+        return users.values().stream()
+                .filter(user -> user.external() == null && user.isAdministrator())
+                .map(Account::name)
+                .limit(2)
+                .toList()
+                .equals(List.of(name));
+    }
+
+    public List<ApiToken> tokensOf(String user) {
+        return tokens.values().stream()
+                .filter(token -> token.user().equals(user))
+                .toList();
+    }
+
+    public @Nullable ApiToken token(String user, String name) {
+        return tokensOf(user).stream()
+                .filter(token -> token.name().equals(name))
+                .findAny()
+                .orElse(null);
+    }
+
+    /** Ignores the last use. */
+    public boolean has(ApiToken token) {
+        ApiToken stored = tokens.get(token.id());
+        return stored != null && stored.hash().equals(token.hash());
     }
 
     /** Returns the key that signs new tokens, if any. */
@@ -52,21 +108,31 @@ public record Accounts(
         }
         Accounts withAdministrator =
                 withPassword(administrator, passwordHash).withRole(Account.ADMIN_ROLE, administrator);
-        return new Accounts(withAdministrator.users, withAdministrator.permissions, TreePMap.singleton(key.id(), key));
+        return withAdministrator.withKeys(TreePMap.singleton(key.id(), key));
     }
 
     /** Creates a user or changes its password. */
     public Accounts withPassword(String name, String passwordHash) {
         Account before = users.get(name);
         return withUser(
-                before == null ? new Account(name, passwordHash, List.of()) : before.withPasswordHash(passwordHash));
+                before == null
+                        ? new Account(name, passwordHash, List.of(), null)
+                        : before.withPasswordHash(passwordHash));
     }
 
     public Accounts without(String name) {
         Account user = users.get(name);
         return user == null
                 ? this
-                : new Accounts(users.minus(name), permissions, keys).withoutUnusedRoles(user.roles());
+                : new Accounts(
+                                users.minus(name),
+                                permissions,
+                                keys,
+                                definedRoles,
+                                tokens.minusAll(tokensOf(name).stream()
+                                        .map(ApiToken::id)
+                                        .toList()))
+                        .withoutUnusedRoles(user.roles());
     }
 
     /** Has no effect for an unknown user. */
@@ -84,14 +150,27 @@ public record Accounts(
         Account user = users.get(name);
         return user == null || !user.roles().contains(role)
                 ? this
-                : withUser(user.withRoles(user.roles().stream()
-                                .filter(each -> !each.equals(role))
-                                .toList()))
-                        .withoutUnusedRoles(List.of(role));
+                : withUser(user.withRoles(Account.except(user.roles(), role))).withoutUnusedRoles(List.of(role));
+    }
+
+    Accounts withDefinedRole(String role) {
+        return new Accounts(users, permissions, keys, definedRoles.plus(role), tokens);
+    }
+
+    /** Removes a role with its permissions, and takes it from all users. */
+    Accounts withoutRole(String role) {
+        Accounts left = new Accounts(users, permissions, keys, definedRoles.minus(role), tokens);
+        for (Account user : users.values()) {
+            if (user.hasRole(role)) {
+                left = left.withUser(user.without(role));
+            }
+        }
+        return left.withoutUnusedRoles(List.of(role));
     }
 
     private Accounts withoutUnusedRoles(List<String> roles) {
         TreeSet<String> unused = new TreeSet<>(roles);
+        unused.removeIf(definedRoles::contains);
         users.values().forEach(user -> user.roles().forEach(unused::remove));
         TreePSet<Permission> left = permissions;
         for (Permission each : permissions) {
@@ -99,20 +178,20 @@ public record Accounts(
                 left = left.minus(each);
             }
         }
-        return new Accounts(users, left, keys);
+        return withPermissions(left);
     }
 
-    /** Has no effect if no user has the role. */
+    /** Has no effect for an unknown role. */
     public Accounts with(Permission permission) {
-        return hasRole(permission.role()) ? new Accounts(users, permissions.plus(permission), keys) : this;
+        return hasRole(permission.role()) ? withPermissions(permissions.plus(permission)) : this;
     }
 
     public Accounts without(Permission permission) {
-        return new Accounts(users, permissions.minus(permission), keys);
+        return withPermissions(permissions.minus(permission));
     }
 
     public Accounts withoutKeys() {
-        return new Accounts(users, permissions, TreePMap.empty());
+        return withKeys(TreePMap.empty());
     }
 
     /** Adds a new signing key, sets the expiry of the older keys and removes expired ones. */
@@ -124,10 +203,22 @@ public record Accounts(
                 rotated = rotated.plus(each.id(), ending);
             }
         }
-        return new Accounts(users, permissions, rotated);
+        return withKeys(rotated);
     }
 
-    private Accounts withUser(Account user) {
-        return new Accounts(users.plus(user.name(), user), permissions, keys);
+    private Accounts withKeys(TreePMap<String, SigningKey> newKeys) {
+        return new Accounts(users, permissions, newKeys, definedRoles, tokens);
+    }
+
+    private Accounts withPermissions(TreePSet<Permission> newPermissions) {
+        return new Accounts(users, newPermissions, keys, definedRoles, tokens);
+    }
+
+    Accounts withTokens(TreePMap<String, ApiToken> newTokens) {
+        return new Accounts(users, permissions, keys, definedRoles, newTokens);
+    }
+
+    Accounts withUser(Account user) {
+        return new Accounts(users.plus(user.name(), user), permissions, keys, definedRoles, tokens);
     }
 }

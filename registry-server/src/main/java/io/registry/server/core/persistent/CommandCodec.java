@@ -119,6 +119,26 @@ public final class CommandCodec {
             entry.getGrantBuilder().setPermission(toMessage(grant.permission()));
         } else if (command instanceof PersistentCommand.Revoke revoke) {
             entry.getRevokeBuilder().setPermission(toMessage(revoke.permission()));
+        } else if (command instanceof PersistentCommand.DeleteUser delete) {
+            entry.getDeleteUserBuilder().setName(delete.name());
+        } else if (command instanceof PersistentCommand.DemoteUser demote) {
+            entry.getDemoteUserBuilder().setName(demote.name());
+        } else if (command instanceof PersistentCommand.DefineRole define) {
+            entry.getDefineRoleBuilder().setName(define.role());
+        } else if (command instanceof PersistentCommand.DeleteRole delete) {
+            entry.getDeleteRoleBuilder().setName(delete.role());
+        } else if (command instanceof PersistentCommand.RevokeToken revoke) {
+            entry.getRevokeTokenBuilder().setId(revoke.id());
+        } else if (command instanceof PersistentCommand.CreateToken create) {
+            entry.setCreateToken(toMessage(create.token()));
+        } else if (command instanceof PersistentCommand.RecordTokenUse used) {
+            var out = entry.getRecordTokenUseBuilder();
+            used.uses().forEach(use -> out.addUsesBuilder().setId(use.id()).setAtMillis(use.atMillis()));
+        } else if (command instanceof PersistentCommand.PutExternalUser put) {
+            entry.getPutExternalUserBuilder()
+                    .setName(put.name())
+                    .setPasswordHash(put.passwordHash())
+                    .setExternal(toMessage(put.external()));
         } else if (command instanceof PersistentCommand.RotateKeys rotate) {
             entry.getRotateKeysBuilder()
                     .setKey(toMessage(rotate.key()))
@@ -323,6 +343,26 @@ public final class CommandCodec {
                 new PersistentCommand.Grant(fromMessage(entry.getGrant().getPermission()));
             case REVOKE ->
                 new PersistentCommand.Revoke(fromMessage(entry.getRevoke().getPermission()));
+            case DELETE_USER ->
+                new PersistentCommand.DeleteUser(entry.getDeleteUser().getName());
+            case DEMOTE_USER ->
+                new PersistentCommand.DemoteUser(entry.getDemoteUser().getName());
+            case DEFINE_ROLE ->
+                new PersistentCommand.DefineRole(entry.getDefineRole().getName());
+            case DELETE_ROLE ->
+                new PersistentCommand.DeleteRole(entry.getDeleteRole().getName());
+            case REVOKE_TOKEN ->
+                new PersistentCommand.RevokeToken(entry.getRevokeToken().getId());
+            case CREATE_TOKEN -> new PersistentCommand.CreateToken(fromMessage(entry.getCreateToken()));
+            case RECORD_TOKEN_USE ->
+                new PersistentCommand.RecordTokenUse(entry.getRecordTokenUse().getUsesList().stream()
+                        .map(use -> new ApiToken.Use(use.getId(), use.getAtMillis()))
+                        .toList());
+            case PUT_EXTERNAL_USER -> {
+                var put = entry.getPutExternalUser();
+                yield new PersistentCommand.PutExternalUser(
+                        put.getName(), put.getPasswordHash(), fromMessage(put.getExternal()));
+            }
             case ROTATE_KEYS -> {
                 var rotate = entry.getRotateKeys();
                 yield new PersistentCommand.RotateKeys(fromMessage(rotate.getKey()), rotate.getOthersUntilMillis());

@@ -32,8 +32,11 @@ public final class FeatureLevel {
     /** Versions with a message, and the purge of an entry's versions. */
     public static final int MESSAGES_AND_PURGES = 7;
 
+    /** {@link ApiToken}s, external users, roles without users, and the removal of administrators. */
+    public static final int ACCOUNTS = 8;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = MESSAGES_AND_PURGES;
+    public static final int SUPPORTED = ACCOUNTS;
 
     private FeatureLevel() {}
 

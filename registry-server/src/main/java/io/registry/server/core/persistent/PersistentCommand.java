@@ -321,7 +321,7 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a user, and the permissions of roles that no other user has. */
+    /** Removes a user with its tokens, and the roles that end with it. */
     record RemoveUser(String name) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -345,7 +345,7 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a role from a user, and the role's permissions if no other user has it. */
+    /** Removes a role from a user, and the role's permissions if it ends with that. */
     record UnbindRole(String role, String user) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -356,7 +356,7 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Gives a permission to a role if any user has the role. */
+    /** Gives a permission to a role if the role exists. */
     record Grant(Permission permission) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -373,6 +373,147 @@ public sealed interface PersistentCommand {
             return editor.state().accounts().permissions().contains(permission)
                     ? editor.updatePermission(permission, accounts -> accounts.without(permission))
                     : editor.absent();
+        }
+    }
+
+    /** Like {@link RemoveUser}, unless that is the last local administrator. */
+    record DeleteUser(String name) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().accounts().isLastLocalAdministrator(name)
+                    ? editor.conflict()
+                    : new RemoveUser(name).applyTo(editor);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Takes {@link Account#ADMIN_ROLE} from a user, unless that is the last local administrator. */
+    record DemoteUser(String name) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().accounts().isLastLocalAdministrator(name)
+                    ? editor.conflict()
+                    : new UnbindRole(Account.ADMIN_ROLE, name).applyTo(editor);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /**
+     * Creates an external user or replaces its group roles, and defines those. It conflicts if the name or the id belongs to
+     * somebody else; an imported user takes the first id that it is given.
+     *
+     * @param passwordHash for a new user, see {@link Account}
+     */
+    record PutExternalUser(String name, String passwordHash, Account.External external) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            Accounts accounts = editor.state().accounts();
+            Account before = accounts.user(name);
+            Account owner = external.id().isEmpty() ? null : accounts.external(external.source(), external.id());
+            if (owner != null ? !owner.name().equals(name) : before != null && !before.isUnclaimed(external.source())) {
+                return editor.conflict();
+            }
+            external.groupRoles().forEach(editor::defineRole);
+            Account after = before == null
+                    ? new Account(name, passwordHash, List.of(), external)
+                    : new Account(name, before.passwordHash(), before.roles(), external);
+            return editor.updateUser(name, all -> all.withUser(after));
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Creates a role if necessary, and lets it outlive its users. */
+    record DefineRole(String role) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.defineRole(role);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Removes a role with its permissions, and takes it from all users. */
+    record DeleteRole(String role) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().accounts().hasRole(role)
+                    ? editor.updateAccounts(accounts -> accounts.withoutRole(role))
+                    : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Adds an API token if its user exists, unless its id or name is taken. */
+    record CreateToken(ApiToken token) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            Accounts accounts = editor.state().accounts();
+            if (accounts.user(token.user()) == null) {
+                return editor.absent();
+            }
+            return accounts.tokens().containsKey(token.id()) || accounts.token(token.user(), token.name()) != null
+                    ? editor.conflict()
+                    : editor.setToken(token.id(), token);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Removes an API token if it exists. */
+    record RevokeToken(String id) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().accounts().tokens().containsKey(id) ? editor.setToken(id, null) : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
+        }
+    }
+
+    /** Advances the last use of those tokens that still exist. */
+    record RecordTokenUse(List<ApiToken.Use> uses) implements PersistentCommand {
+        public RecordTokenUse {
+            uses = List.copyOf(uses);
+        }
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            for (ApiToken.Use use : uses) {
+                ApiToken token = editor.state().accounts().tokens().get(use.id());
+                if (token != null) {
+                    editor.setToken(token.id(), token.usedAt(use.atMillis()));
+                }
+            }
+            return PersistentChange.ELSEWHERE;
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.ACCOUNTS;
         }
     }
 

@@ -154,7 +154,19 @@ public final class StateBytes {
         for (String role : user.roles()) {
             bytes += text(role);
         }
-        return bytes;
+        for (String role : user.groupRoles()) {
+            bytes += text(role);
+        }
+        Account.External external = user.external();
+        return external == null ? bytes : bytes + OBJECT + text(external.source()) + text(external.id());
+    }
+
+    public static long role(String role) {
+        return ENTRY + text(role);
+    }
+
+    public static long token(ApiToken token) {
+        return ENTRY + OBJECT + text(token.id()) + text(token.user()) + text(token.name()) + text(token.hash());
     }
 
     public static long permission(Permission permission) {
@@ -180,6 +192,12 @@ public final class StateBytes {
         }
         for (Permission permission : accounts.permissions()) {
             bytes += permission(permission);
+        }
+        for (String role : accounts.definedRoles()) {
+            bytes += role(role);
+        }
+        for (ApiToken token : accounts.tokens().values()) {
+            bytes += token(token);
         }
         for (SigningKey key : accounts.keys().values()) {
             bytes += ENTRY + OBJECT + text(key.id()) + text(key.secret());

@@ -33,8 +33,9 @@ import org.pcollections.TreePSet;
 
 /**
  * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
- * checksum. There is one record per service, namespace, switch, user, permission, signing key, configuration entry,
- * drain, version and import mark. Records are sorted by key, so equal states have equal bytes in every process.
+ * checksum. There is one record per service, namespace, switch, user, defined role, API token, permission, signing key,
+ * configuration entry, drain, version and import mark.
+ * Records are sorted by key, so equal states have equal bytes in every process.
  *
  * <p><b>Threading</b>: thread-safe.
  */
@@ -70,6 +71,12 @@ public final class StateCodec {
         }
         for (Account each : state.accounts().users().values()) {
             writeRecord(out, record().setAccount(toMessage(each)));
+        }
+        for (String each : state.accounts().definedRoles()) {
+            writeRecord(out, record().setRole(PersistentProto.Role.newBuilder().setName(each)));
+        }
+        for (ApiToken each : state.accounts().tokens().values()) {
+            writeRecord(out, record().setToken(toMessage(each)));
         }
         for (Permission each : state.accounts().permissions()) {
             writeRecord(out, record().setPermission(toMessage(each)));
@@ -166,6 +173,10 @@ public final class StateCodec {
 
         void account(Account account);
 
+        void role(String role);
+
+        void token(ApiToken token);
+
         void permission(Permission permission);
 
         void key(SigningKey key);
@@ -257,6 +268,8 @@ public final class StateCodec {
             case SWITCH ->
                 records.setting(record.getSwitch().getKey(), record.getSwitch().getValue());
             case ACCOUNT -> records.account(fromMessage(record.getAccount()));
+            case ROLE -> records.role(record.getRole().getName());
+            case TOKEN -> records.token(fromMessage(record.getToken()));
             case PERMISSION -> records.permission(fromMessage(record.getPermission()));
             case KEY -> records.key(fromMessage(record.getKey()));
             case CONFIG ->
@@ -269,7 +282,7 @@ public final class StateCodec {
             case IMPORT_MARK -> records.importMark(fromMessage(record.getImportMark()));
             case CONTENT_NOT_SET ->
                 throw new DecodeException("kind of record: " + Messages.skippedField(record, bytes)
-                        + " (expected: 1..11; a newer server has written it)");
+                        + " (expected: 1..13; a newer server has written it)");
         }
     }
 
@@ -279,6 +292,8 @@ public final class StateCodec {
         private final TreeMap<String, Namespace> namespaces = new TreeMap<>();
         private final TreeMap<String, String> switches = new TreeMap<>();
         private final TreeMap<String, Account> users = new TreeMap<>();
+        private final TreeSet<String> roles = new TreeSet<>();
+        private final TreeMap<String, ApiToken> tokens = new TreeMap<>();
         private final TreeSet<Permission> permissions = new TreeSet<>();
         private final TreeMap<String, SigningKey> keys = new TreeMap<>();
         private final TreeMap<ConfigKey, ConfigEntry> configuration = new TreeMap<>();
@@ -307,6 +322,16 @@ public final class StateCodec {
         @Override
         public void account(Account account) {
             users.put(account.name(), account);
+        }
+
+        @Override
+        public void role(String role) {
+            roles.add(role);
+        }
+
+        @Override
+        public void token(ApiToken token) {
+            tokens.put(token.id(), token);
         }
 
         @Override
@@ -353,7 +378,12 @@ public final class StateCodec {
         }
 
         private PersistentState state() {
-            Accounts accounts = new Accounts(TreePMap.from(users), TreePSet.from(permissions), TreePMap.from(keys));
+            Accounts accounts = new Accounts(
+                    TreePMap.from(users),
+                    TreePSet.from(permissions),
+                    TreePMap.from(keys),
+                    TreePSet.from(roles),
+                    TreePMap.from(tokens));
             return new PersistentState(
                     TreePMap.from(services),
                     TreePMap.from(namespaces),

@@ -179,7 +179,7 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
-    /** Measures all accounts. Commands that a restore proposes in bulk use the two cheaper edits below. */
+    /** Measures all accounts. Commands that a restore proposes in bulk use the cheaper edits below. */
     PersistentChange updateAccounts(UnaryOperator<Accounts> update) {
         return update(update, StateBytes::accounts);
     }
@@ -194,6 +194,19 @@ final class StateEditor {
         return update(
                 update,
                 accounts -> accounts.permissions().contains(permission) ? StateBytes.permission(permission) : 0);
+    }
+
+    PersistentChange defineRole(String role) {
+        return update(
+                accounts -> accounts.withDefinedRole(role),
+                accounts -> accounts.definedRoles().contains(role) ? StateBytes.role(role) : 0);
+    }
+
+    PersistentChange setToken(String id, @Nullable ApiToken token) {
+        Accounts accounts = state.accounts();
+        state = state.withAccounts(
+                accounts.withTokens(set(accounts.tokens(), id, token, (unused, value) -> StateBytes.token(value))));
+        return PersistentChange.ELSEWHERE;
     }
 
     private PersistentChange update(UnaryOperator<Accounts> update, ToLongFunction<Accounts> size) {

@@ -234,6 +234,9 @@ public final class ValueCodecs {
         var out = PersistentProto.Account.newBuilder().setName(account.name()).setPasswordHash(account.passwordHash());
         account.roles()
                 .forEach(role -> out.addRoles(PersistentProto.Role.newBuilder().setName(role)));
+        if (account.external() != null) {
+            out.setExternal(toMessage(account.external()));
+        }
         return out.build();
     }
 
@@ -243,7 +246,45 @@ public final class ValueCodecs {
                 account.getPasswordHash(),
                 account.getRolesList().stream()
                         .map(PersistentProto.Role::getName)
-                        .toList());
+                        .toList(),
+                account.hasExternal() ? fromMessage(account.getExternal()) : null);
+    }
+
+    static PersistentProto.External toMessage(Account.External external) {
+        return PersistentProto.External.newBuilder()
+                .setSource(external.source())
+                .setId(external.id())
+                .addAllGroupRoles(external.groupRoles())
+                .build();
+    }
+
+    static Account.External fromMessage(PersistentProto.External external) {
+        return new Account.External(external.getSource(), external.getId(), external.getGroupRolesList());
+    }
+
+    static PersistentProto.ApiToken toMessage(ApiToken token) {
+        return PersistentProto.ApiToken.newBuilder()
+                .setId(token.id())
+                .setUser(token.user())
+                .setName(token.name())
+                .setHash(token.hash())
+                .setReadOnly(token.readOnly())
+                .setCreatedAtMillis(token.createdAtMillis())
+                .setExpiresAtMillis(token.expiresAtMillis())
+                .setLastUsedMillis(token.lastUsedMillis())
+                .build();
+    }
+
+    static ApiToken fromMessage(PersistentProto.ApiToken token) {
+        return new ApiToken(
+                token.getId(),
+                token.getUser(),
+                token.getName(),
+                token.getHash(),
+                token.getReadOnly(),
+                token.getCreatedAtMillis(),
+                token.getExpiresAtMillis(),
+                token.getLastUsedMillis());
     }
 
     static PersistentProto.Permission toMessage(Permission permission) {

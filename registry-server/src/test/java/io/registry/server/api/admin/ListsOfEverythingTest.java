@@ -82,6 +82,7 @@ class ListsOfEverythingTest {
                 credentials -> Authenticator.Identity.unknown("not asked here"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0),
+                () -> 0,
                 denial -> {});
         new V1ServiceRoutes(
                         node.operators.services(),

@@ -54,6 +54,7 @@ final class ConfigFixture {
                 credentials -> Authenticator.Identity.unknown("nobody is known"),
                 new AccessConfig(AccessConfig.Login.OPEN, AccessConfig.Login.OPEN, AccessConfig.Login.OPEN),
                 new DenialReport(() -> 0),
+                () -> 0,
                 denial -> {});
     }
 

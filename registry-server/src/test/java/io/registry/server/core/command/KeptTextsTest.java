@@ -25,6 +25,7 @@ import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,7 +168,7 @@ class KeptTextsTest {
         }
         LateLog log = new LateLog(store);
         NamespaceOperator namespaces = new NamespaceOperator(log, store, core.services);
-        AccountOperator accounts = new AccountOperator(log, store, new NeverAsked());
+        AccountOperator accounts = new AccountOperator(log, store, new NeverAsked(), Set.of());
 
         refused("namespaces: 10000 (expected: fewer)", () -> namespaces.create(new Namespace("more", "n", "")));
         refused("users: 10000 (expected: fewer)", () -> accounts.create("more", "a password"));

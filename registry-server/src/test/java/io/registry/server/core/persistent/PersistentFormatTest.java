@@ -102,8 +102,18 @@ class PersistentFormatTest {
             new PersistentCommand.CreateService(SERVICE, ServiceMetadata.plain(true)),
             new PersistentCommand.UpdateService(SERVICE, ServiceMetadata.plain(true)));
 
+    private static final List<PersistentCommand> ACCOUNTS = List.of(
+            new PersistentCommand.PutExternalUser("ldap/a", "!b", new Account.External("ldap", "c", List.of("d"))),
+            new PersistentCommand.DefineRole("e"),
+            new PersistentCommand.CreateToken(new ApiToken("f", "ldap/a", "g", "h", true, 1, 2, 3)),
+            new PersistentCommand.RecordTokenUse(List.of(new ApiToken.Use("f", 4))),
+            new PersistentCommand.RevokeToken("i"),
+            new PersistentCommand.DeleteRole("j"),
+            new PersistentCommand.DeleteUser("k"),
+            new PersistentCommand.DemoteUser("l"));
+
     static Stream<PersistentCommand> samples() {
-        return Stream.concat(WRITES.stream(), OTHERS.stream());
+        return Stream.of(WRITES, OTHERS, ACCOUNTS).flatMap(List::stream);
     }
 
     @Test
@@ -190,6 +200,19 @@ class PersistentFormatTest {
                         + Rewind.plan(store.state(), "dev", 41, 44, HistoryRules.LEVEL_3)
                                 .token())
                 .isEqualTo("986 b56048fb3dbb5acb4dfaea6e8657a321");
+    }
+
+    @Test
+    void tokensRolesAndExternalUsersKeepTheirBytesAndNeedTheirLevel() throws IOException {
+        PersistentStore store = new PersistentStore();
+        ACCOUNTS.forEach(store::apply);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+
+        byte[] bytes = Golden.verified("snapshot.accounts", out.toByteArray());
+
+        assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
+        assertThat(ACCOUNTS).extracting(PersistentCommand::featureLevel).containsOnly(8);
     }
 
     @Test

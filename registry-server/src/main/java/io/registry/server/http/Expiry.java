@@ -1,24 +1,23 @@
-package io.registry.server.api.naming;
+package io.registry.server.http;
 
 import io.registry.server.core.command.OverrideOperator;
 import io.registry.server.core.persistent.InstanceOverride;
-import io.registry.server.http.Param;
-import io.registry.server.http.Params;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters that end an override or a drain. */
-final class Expiry {
+/** The parameters that end an override, a drain or an API token. */
+public final class Expiry {
 
     private static final String LIMIT = "at most " + OverrideOperator.TERM_MAX.toDays() + " days ahead.";
 
-    static final Param<Long> AT = Param.longInteger("expiresAtMillis", "When it ends, in epoch milliseconds; " + LIMIT);
-    static final Param<Long> AFTER =
+    public static final Param<Long> AT =
+            Param.longInteger("expiresAtMillis", "When it ends, in epoch milliseconds; " + LIMIT);
+    public static final Param<Long> AFTER =
             Param.longInteger("expiresAfterSeconds", "When it ends, instead of expiresAtMillis; " + LIMIT);
 
     private Expiry() {}
 
     /** Returns the requested expiry in epoch milliseconds, or {@link InstanceOverride#NEVER}. */
-    static long read(Params params, long now) {
+    public static long read(Params params, long now) {
         String at = params.sent(AT);
         if (at != null) {
             params.refuse("not beside expiresAtMillis", AFTER);
@@ -31,7 +30,7 @@ final class Expiry {
     }
 
     /** Returns an expiry for a response, which omits {@link InstanceOverride#NEVER}. */
-    static @Nullable Long orNull(long expiresAtMillis) {
+    public static @Nullable Long orNull(long expiresAtMillis) {
         return expiresAtMillis == InstanceOverride.NEVER ? null : expiresAtMillis;
     }
 

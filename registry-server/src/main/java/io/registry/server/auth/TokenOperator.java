@@ -1,0 +1,139 @@
+package io.registry.server.auth;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.Accounts;
+import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and revokes API tokens, and stores their last use.
+ *
+ * <p><b>Threading</b>: thread-safe; never blocks. <b>Errors</b>: as in {@link AccountOperator}.
+ */
+public final class TokenOperator {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TokenOperator.class);
+
+    private static final int TOKENS_MAX = 10_000;
+    private static final int TOKENS_PER_USER_MAX = 100;
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}._ -]+");
+
+    /** Nothing tells this server that a directory or provider has disabled somebody. */
+    private static final Duration EXTERNAL_LIFE_MAX = Duration.ofDays(30);
+
+    private static final Duration RECORD_EVERY = Duration.ofSeconds(5);
+
+    private final PersistentLog log;
+    private final PersistentStore store;
+    private final ApiTokens tokens;
+    private final Secrets secrets;
+    private final LongSupplier wallMillis;
+
+    /** A new token with its text, which only its creator sees. */
+    public record Created(ApiToken token, String text) {
+        @Override
+        public String toString() {
+            return token.toString();
+        }
+    }
+
+    public TokenOperator(
+            PersistentLog log, PersistentStore store, Tokens tokens, Secrets secrets, LongSupplier wallMillis) {
+        this.log = log;
+        this.store = store;
+        this.tokens = tokens.apiTokens();
+        this.secrets = secrets;
+        this.wallMillis = wallMillis;
+    }
+
+    /** With an expiry of 0, the token lasts as long as it may. */
+    public CompletionStage<Created> create(String user, String name, boolean readOnly, long expiresAtMillis) {
+        if (name.length() > ApiToken.NAME_MAX || !NAME.matcher(name).matches()) {
+            throw AccountOperator.invalid("name: " + UntrustedText.truncate(name) + " (expected: at most "
+                    + ApiToken.NAME_MAX + " letters, digits, blanks, dots, hyphens and underscores)");
+        }
+        String text = ApiTokens.generate(secrets);
+        return log.whenCurrent(() -> {
+            Accounts accounts = store.state().accounts();
+            Account owner = accounts.user(user);
+            if (owner == null) {
+                throw AccountOperator.unknown(user);
+            }
+            AccountOperator.checkBelow("API tokens", accounts.tokens().size(), TOKENS_MAX);
+            AccountOperator.checkBelow(
+                    "API tokens of " + user, accounts.tokensOf(user).size(), TOKENS_PER_USER_MAX);
+            long now = wallMillis.getAsLong();
+            long end = owner.external() == null ? expiresAtMillis : externalExpiry(expiresAtMillis, now);
+            ApiToken token = new ApiToken(ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0);
+            return log.propose(new PersistentCommand.CreateToken(token)).thenApply(result -> switch (result) {
+                case DONE -> new Created(token, text);
+                case ABSENT -> throw AccountOperator.unknown(user);
+                case CONFLICT ->
+                    throw AccountOperator.invalid(
+                            "name: " + name + " (expected: one that no other token of " + user + " has)");
+            });
+        });
+    }
+
+    private static long externalExpiry(long asked, long now) {
+        long latest = now + EXTERNAL_LIFE_MAX.toMillis();
+        if (asked > latest) {
+            throw AccountOperator.invalid("expiry: " + Instant.ofEpochMilli(asked) + " (expected: within "
+                    + EXTERNAL_LIFE_MAX.toDays() + " days for an external user; give a pipeline a local user)");
+        }
+        return asked == 0 ? latest : asked;
+    }
+
+    /** Revokes the token that fits, and returns it; fails with {@code NOT_FOUND} if none does. */
+    public CompletionStage<ApiToken> revoke(String description, Predicate<ApiToken> which) {
+        return log.whenCurrent(() -> {
+            ApiToken token = store.state().accounts().tokens().values().stream()
+                    .filter(which)
+                    .findAny()
+                    .orElseThrow(() -> new RegistryException(
+                            ErrorCode.NOT_FOUND,
+                            "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)"));
+            return log.propose(new PersistentCommand.RevokeToken(token.id())).thenApply(result -> token);
+        });
+    }
+
+    /** Returns the last use on any member, or 0. One on another member may show ten minutes too early. */
+    public long lastUsedMillis(ApiToken token) {
+        return tokens.lastUsedMillis(token);
+    }
+
+    /** Keeps storing the uses that are due, all in one write. */
+    public void recordUses(RegistryLoop loop) {
+        var unused = loop.after(RECORD_EVERY, () -> {
+            var unusedToo = recordUses().whenComplete((result, failure) -> {
+                if (failure != null) {
+                    LOG.debug("last use of API tokens not stored, will retry", failure);
+                }
+                recordUses(loop);
+            });
+        });
+    }
+
+    CompletionStage<CommandResult> recordUses() {
+        return CompletableFuture.completedFuture(tokens.unrecordedUses())
+                .thenCompose(due -> due.isEmpty()
+                        ? CompletableFuture.completedFuture(CommandResult.DONE)
+                        : log.propose(new PersistentCommand.RecordTokenUse(due)));
+    }
+}
