@@ -20,7 +20,7 @@ public final class MalformedRequests extends ValveBase {
             "malformed or oversized request line or headers (expected: a percent-encoded URL, with %20 for a space, %23"
                     + " for # and %25 for %, and long values in a form body; curl --data-urlencode does both)\n");
 
-    private static final Response STOPPING = Response.text(503, "the server is stopping\n");
+    private static final Response STOPPING = Response.text(503, "server is stopping, please try again later!");
 
     public MalformedRequests() {
         super(true);

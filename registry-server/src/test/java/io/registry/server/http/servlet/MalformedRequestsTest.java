@@ -40,7 +40,7 @@ class MalformedRequestsTest {
 
             assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
                     .startsWith("HTTP/1.1 503")
-                    .contains("the server is stopping");
+                    .contains("server is stopping, please try again later!");
         } finally {
             tomcat.stop();
             tomcat.destroy();
