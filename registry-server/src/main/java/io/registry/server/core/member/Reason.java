@@ -305,9 +305,8 @@ public enum Reason {
     }
 
     /**
-     * Fills in the sentences. A {@link ServiceKey} is sent as its three names.
-     *
-     * @throws IllegalArgumentException if a sentence needs a value that is not given
+     * Fills in the sentences. A {@link ServiceKey} is sent as its three names. A missing value reads "?", because an
+     * exception would hide the problem.
      */
     public Problem problem(Severity severity, String subject, Map<String, ?> values) {
         Map<String, String> sent = new HashMap<>();
@@ -335,33 +334,24 @@ public enum Reason {
         return text.contains(placeholder) && !consoleText.contains(placeholder);
     }
 
-    private String fill(String sentence, String subject, Map<String, ?> values) {
+    private static String fill(String sentence, String subject, Map<String, ?> values) {
         return PLACEHOLDER
                 .matcher(sentence)
                 .replaceAll(found -> Matcher.quoteReplacement(format(found.group(1), subject, values)));
     }
 
     /** The console has the same cases, in the reader's language and time zone. */
-    private String format(String name, String subject, Map<String, ?> values) {
-        return switch (name) {
-            case "subject" -> subject;
-            case "endsMillis" ->
-                Instant.ofEpochMilli(Long.parseLong(value(name, values))).toString();
-            case "addresses" -> {
-                String listed = value(name, values);
-                boolean more = Long.parseLong(value("count", values)) > listed.split(", ", -1).length;
-                yield more ? listed + " and others" : listed;
-            }
-            default -> value(name, values);
-        };
-    }
-
-    private String value(String name, Map<String, ?> values) {
-        Object value = values.get(name);
+    private static String format(String name, String subject, Map<String, ?> values) {
+        Object value = name.equals("subject") ? subject : values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException(
-                    "values of " + this + ": " + values.keySet() + " (expected: also " + name + ")");
+            return "?";
         }
-        return value.toString();
+        if (name.equals("endsMillis") && value instanceof Number millis) {
+            return Instant.ofEpochMilli(millis.longValue()).toString();
+        }
+        boolean more = name.equals("addresses")
+                && values.get("count") instanceof Number count
+                && count.longValue() > value.toString().split(", ", -1).length;
+        return more ? value + " and others" : value.toString();
     }
 }

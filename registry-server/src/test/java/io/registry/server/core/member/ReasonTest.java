@@ -1,7 +1,6 @@
 package io.registry.server.core.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.ServiceKey;
 import java.util.Map;
@@ -39,8 +38,9 @@ class ReasonTest {
     }
 
     @Test
-    void rejectsAMissingValue() {
-        assertThatThrownBy(() -> Reason.MIRROR_CUT.warning("a:1"))
-                .hasMessage("values of MIRROR_CUT: [] (expected: also cause)");
+    void aMissingValueHidesNoProblem() {
+        assertThat(Reason.MIRROR_CUT.warning("a:1").text()).isEqualTo("The mirror has no connection to a:1: ?");
+        assertThat(Reason.values())
+                .allSatisfy(reason -> assertThat(reason.warning("a:1").text()).doesNotContain("{"));
     }
 }
