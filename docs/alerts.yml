@@ -51,6 +51,24 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is not accepting clients"
+      - alert: RegistryServiceDown
+        expr: max without (instance, pod) (registry_service_down) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.service_name }} ({{ $labels.namespace_id }}, {{ $labels.group_name }}) has subscribers and no serving instance"
+      - alert: RegistryManyServicesDown
+        expr: max without (instance, pod) (registry_services_down) > 100
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} services have subscribers and no serving instance; only 100 have an alert of their own"
+      - alert: RegistryServiceUnhealthy
+        expr: max without (instance, pod) (registry_problem_severity{kind="unhealthy"}) >= 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A service has only unhealthy instances"
       - alert: RegistryMemberDown
         expr: registry_problems{kind="member-down"} > 0
         for: 5m

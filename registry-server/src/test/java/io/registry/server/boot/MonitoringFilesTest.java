@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Program;
 import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -35,17 +41,17 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The dashboard and the alert rules use only metrics, labels and label values that a server reports. */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class MonitoringFilesTest {
 
     private static final JsonMapper JSON = new JsonMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    /** Prometheus adds them to every series. */
-    private static final Set<String> TARGET_LABELS = Set.of("job", "instance");
+    /** Prometheus adds them to every series; the last on Kubernetes. */
+    private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "pod");
 
     private static final Set<String> OPERATORS = Set.of("and", "or", "unless");
-    private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) \\(([^)]*)\\)");
+    private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on|without) \\(([^)]*)\\)");
     private static final Pattern SELECTOR = Pattern.compile("\\b([a-z]\\w*+)(?!\\s*\\()(?:\\{([^}]*)})?");
     private static final Pattern LABEL = Pattern.compile("(\\w+)(?:[=!][=~]?\"([^\"]*)\")?");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*}}");
@@ -53,8 +59,32 @@ class MonitoringFilesTest {
     /** By metric: its labels, each as "name" and as "name=value". */
     private static final Map<String, Set<String>> REPORTED = new HashMap<>();
 
+    /** Some metrics exist only with TLS, backups, a mirror or an outage. */
     @BeforeAll
-    static void scrape(TestServer server) throws IOException {
+    static void scrape(TestServer mirrored, @TempDir Path directory) throws IOException {
+        TestCertificates.Pair pair = TestCertificates.in(directory).issue("server");
+        try (DatagramSocket subscriber = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+                TestServer server = TestServer.start(
+                        "--registry.tls.grpc=optional",
+                        "--registry.tls.certificate=" + pair.certificate(),
+                        "--registry.tls.private-key=" + pair.key(),
+                        "--registry.backup.directory=" + directory.resolve("backups"),
+                        "--registry.mirror.servers=" + mirrored.address(),
+                        "--registry.mirror.namespaces=monitoring")) {
+            send(server, "POST", "/v1/ns/instance?serviceName=idle&ip=127.0.0.7&port=80&weight=0");
+            Await.until("the outage is reported", Duration.ofSeconds(60), () -> {
+                send(
+                        server,
+                        "GET",
+                        "/v1/ns/instance/list?serviceName=idle&clientIP=127.0.0.1&udpPort="
+                                + subscriber.getLocalPort());
+                return metrics(server).contains("service_name=\"idle\"} 1");
+            });
+            collect(server);
+        }
+    }
+
+    private static void collect(TestServer server) throws IOException {
         Await.until("a pause of the collector is reported", Duration.ofSeconds(60), () -> {
             System.gc();
             metrics(server).lines().filter(line -> !line.startsWith("#")).forEach(MonitoringFilesTest::report);
@@ -104,6 +134,19 @@ class MonitoringFilesTest {
                         rule.get("expr").asString(),
                         rule.at("/annotations/summary").asString()))
                 .isEmpty();
+    }
+
+    @Test
+    void theAlertsFireWhenTheyShould() throws IOException {
+        Path cases = Path.of("src/test/resources/alerts-test.yml");
+        String rules = Files.readString(Path.of("../docs/alerts.yml"));
+
+        assertThat(Files.readString(cases))
+                .contains(all(Pattern.compile("alert: (\\w+)"), rules).stream()
+                        .map(alert -> alert.group(1))
+                        .toList());
+        assertThat(Program.assume("promtool").output("test", "rules", cases.toString()))
+                .endsWith("SUCCESS");
     }
 
     @ParameterizedTest
@@ -171,9 +214,16 @@ class MonitoringFilesTest {
     }
 
     private static String metrics(TestServer server) {
+        return send(server, "GET", "/actuator/prometheus");
+    }
+
+    private static String send(TestServer server, String method, String path) {
         try {
             HttpResponse<String> response = HTTP.send(
-                    Administrator.request(server.url("/actuator/prometheus")).build(),
+                    Administrator.request(server.url(path))
+                            .method(method, HttpRequest.BodyPublishers.noBody())
+                            .header("User-Agent", "Nacos-Java-Client:v1.4.1")
+                            .build(),
                     HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).isEqualTo(200);
             return response.body();

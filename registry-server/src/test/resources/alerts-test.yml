@@ -1,0 +1,83 @@
+# For `promtool test rules`. A series has one value a minute.
+rule_files: [../../../../docs/alerts.yml]
+tests:
+  - name: an outage is one alert for all members, which outlasts the restart of one and ends with the outage
+    interval: 1m
+    input_series:
+      - series: registry_service_down{job="registry",instance="a",pod="a",namespace_id="prod",group_name="SHOP",service_name="orders"}
+        values: 1 1 stale _ 1 stale
+      - series: registry_service_down{job="registry",instance="b",pod="b",namespace_id="prod",group_name="SHOP",service_name="orders"}
+        values: 1 1 1 1 1 stale
+      - series: registry_service_down{job="registry",instance="b",pod="b",namespace_id="prod",group_name="SHOP",service_name="brief"}
+        values: _ 1 stale
+    alert_rule_test:
+      - {alertname: RegistryServiceDown, eval_time: 0m}
+      - alertname: RegistryServiceDown
+        eval_time: 1m
+        exp_alerts: &orders
+          - exp_labels: {severity: critical, job: registry, namespace_id: prod, group_name: SHOP, service_name: orders}
+            exp_annotations: {summary: "orders (prod, SHOP) has subscribers and no serving instance"}
+      - {alertname: RegistryServiceDown, eval_time: 2m, exp_alerts: *orders}
+      - {alertname: RegistryServiceDown, eval_time: 5m}
+
+  - name: a lost job is an alert
+    interval: 1m
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="RegistryAbsent"}', value: 1}]
+
+  - name: every other rule is silent for 20 good minutes, and fires in 20 bad ones
+    interval: 1m
+    input_series:
+      - {series: 'up{job="registry"}', values: 1x20 0x20}
+      - {series: 'registry_ready', values: 1x20 0x20}
+      - {series: 'registry_services_down', values: 100x20 101x20}
+      - {series: 'registry_problem_severity{kind="unhealthy"}', values: 1x20 2x20}
+      - {series: 'registry_loss_guard_held', values: 0x20 9x20}
+      - {series: 'registry_loop_busy_seconds_total', values: 0+30x20 655+55x20}
+      - {series: 'registry_problems{kind="no-majority"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="changes-refused"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="state-stale"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="other-cluster"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="backup"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="member-down"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="members-differ"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="member-behind"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="records-set-aside"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="subscriber-behind"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="list-too-large"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="mirror-link"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="mirror-differs"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="switched-off"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="at-limit"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="certificate"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="clock"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="own-mistakes"}', values: 0x20 1x20}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 20m}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="RegistryDown"}', value: 1}
+          - {labels: '{alertname="RegistryNoMajority"}', value: 1}
+          - {labels: '{alertname="RegistryChangesRefused"}', value: 1}
+          - {labels: '{alertname="RegistryStateStale"}', value: 1}
+          - {labels: '{alertname="RegistryOtherCluster"}', value: 1}
+          - {labels: '{alertname="RegistryBackup"}', value: 1}
+          - {labels: '{alertname="RegistryNotServing"}', value: 1}
+          - {labels: '{alertname="RegistryManyServicesDown"}', value: 1}
+          - {labels: '{alertname="RegistryServiceUnhealthy"}', value: 1}
+          - {labels: '{alertname="RegistryMemberDown"}', value: 1}
+          - {labels: '{alertname="RegistryMembersDiffer"}', value: 3}
+          - {labels: '{alertname="RegistryLossHeld"}', value: 1}
+          - {labels: '{alertname="RegistrySubscribersBehind"}', value: 1}
+          - {labels: '{alertname="RegistryListTooLarge"}', value: 1}
+          - {labels: '{alertname="RegistryMirrorLink"}', value: 1}
+          - {labels: '{alertname="RegistryMirrorDiffers"}', value: 1}
+          - {labels: '{alertname="RegistrySwitchedOff"}', value: 1}
+          - {labels: '{alertname="RegistryAtLimit"}', value: 1}
+          - {labels: '{alertname="RegistryCertificate"}', value: 1}
+          - {labels: '{alertname="RegistryClock"}', value: 1}
+          - {labels: '{alertname="RegistryOwnMistakes"}', value: 1}
+          - {labels: '{alertname="RegistryBusy"}', value: 1}
