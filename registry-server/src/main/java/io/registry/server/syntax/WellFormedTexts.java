@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses to publish malformed texts.
@@ -37,10 +38,15 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
         this.executor = executor;
     }
 
+    /** Returns the syntax that an entry's text must have, or null if it has none or may be encrypted. */
+    public static @Nullable Syntax syntaxOf(ConfigKey key, String type) {
+        return key.dataId().startsWith(ENCRYPTED) ? null : Syntax.of(type, key.dataId());
+    }
+
     @Override
     public void check(ConfigKey key, String type, String text) {
-        Syntax syntax = Syntax.of(type, key.dataId());
-        if (syntax == null || key.dataId().startsWith(ENCRYPTED)) {
+        Syntax syntax = syntaxOf(key, type);
+        if (syntax == null) {
             return;
         }
         SyntaxError error = checks.check(syntax, text);

@@ -113,6 +113,39 @@ class ManyEntriesTest {
     }
 
     @Test
+    void aPreviewMarksMalformedTexts() throws IOException {
+        entries.publish("syntax", "G/typed", "{}", "&type=json");
+        byte[] zip = Entries.zip("G/bad.yaml", "a: [1, 2", "G/good.yaml", "a: 1", "G/typed", "{", "G/plain", "{");
+
+        JsonNode syntax =
+                entries.upload("/import/preview?namespaceId=syntax", zip).path("syntax");
+
+        assertThat(syntax.findValuesAsString("dataId")).containsExactly("bad.yaml", "typed");
+        assertThat(syntax.findValuesAsString("line")).containsOnly("1");
+        assertThat(syntax.path("unchecked").asInt()).isZero();
+    }
+
+    @Test
+    void aStrictImportShowsARefusalInItsStatus() throws IOException {
+        entries.publish("strict", "G/a", "old", "");
+        byte[] conflicting = Entries.zip("G/a", "new", "G/b", "b");
+        byte[] untidy = Entries.zip("G/c", "c", "loose", "x");
+        String path = "/import?namespaceId=strict&strict=";
+
+        HttpResponse<byte[]> refused = entries.send(path + "true", "application/zip", conflicting);
+
+        assertThat(refused.statusCode()).isEqualTo(409);
+        assertThat(refused.body()).asString(StandardCharsets.UTF_8).contains("such as G/a; written: 0");
+        assertThat(entries.send(path + "true", "application/zip", untidy).statusCode())
+                .isEqualTo(400);
+        assertThat(entries.upload(path + "false", conflicting).path("failData")).hasSize(1);
+        assertThat(entries.count("strict")).isEqualTo(1);
+        entries.upload(path + "true&policy=SKIP", conflicting);
+        entries.upload(path + "true&skipInvalid=true", untidy);
+        assertThat(entries.count("strict")).isEqualTo(3);
+    }
+
+    @Test
     void longTextsAreExportedInBatchesAndPreviewedWithinBounds() throws IOException {
         String text = "x".repeat(1_900_000);
         entries.upload("/import?namespaceId=long", Entries.zip("A/b", text, "A/c", text, "A.B/a", text, "B/a", text));

@@ -15,10 +15,12 @@ final class ArchiveOperations {
 
     private final ConfigCalls calls;
     private final ConfigSearch search;
+    private final ArchiveSyntax syntax;
 
-    ArchiveOperations(ConfigCalls calls, ConfigSearch search) {
+    ArchiveOperations(ConfigCalls calls, ConfigSearch search, ArchiveSyntax syntax) {
         this.calls = calls;
         this.search = search;
+        this.syntax = syntax;
     }
 
     Operation exportOperation(Routes routes) {
@@ -45,12 +47,12 @@ final class ArchiveOperations {
     Operation previewOperation(Routes routes) {
         return uploading(
                         "Shows what importing a zip archive would change. Writes nothing.",
-                        routes.limited(call -> RecordJson.success(new ConfigImport(calls, call).preview())))
+                        routes.limited(call -> RecordJson.success(new ConfigImport(calls, call).preview(syntax))))
                 .returns(ImportPreview.class);
     }
 
     Operation importing(String summary, Handler handler) {
-        return uploading(summary, handler).params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID);
+        return uploading(summary, handler).params(ConfigImport.POLICY, ConfigImport.SKIP_INVALID, ConfigImport.STRICT);
     }
 
     private Operation uploading(String summary, Handler handler) {

@@ -35,7 +35,8 @@ public final class ConfigFeature implements Feature {
     @Override
     public void routes(Routes routes) {
 
-        new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.audit()).addTo(routes);
+        new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.nanos(), node.audit())
+                .addTo(routes);
         listeners.addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts).addTo(routes);

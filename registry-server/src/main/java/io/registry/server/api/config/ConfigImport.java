@@ -12,6 +12,9 @@ import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
+import io.registry.server.http.RejectedRequest;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
 import io.registry.server.http.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +45,11 @@ final class ConfigImport {
     static final Param.Given<Boolean> SKIP_INVALID = Param.bool(
                     "skipInvalid",
                     "Reports entries that cannot be stored as unrecognized, and imports the others. Otherwise nothing is written.")
+            .orElse(false);
+
+    static final Param.Given<Boolean> STRICT = Param.bool(
+                    "strict",
+                    "Answers 409 if the policy ABORT refuses. Without skipInvalid, also answers 400 if a file is no entry.")
             .orElse(false);
 
     /** All entries of the namespace that an import names. */
@@ -106,14 +114,22 @@ final class ConfigImport {
     Report run() {
         Upload upload = new Upload(call);
         Policy policy = policy(upload.text(POLICY, Policy.ABORT.name()));
-        return store(policy, read(call.params().get(SKIP_INVALID)));
+        boolean lenient = call.params().get(SKIP_INVALID);
+        ConfigArchive archive = read(lenient);
+        if (call.params().get(STRICT) && !lenient && !archive.unrecognized().isEmpty()) {
+            throw ConfigArchive.invalid(
+                    "file",
+                    UntrustedText.sanitize(archive.unrecognized().iterator().next()),
+                    "an entry named group/dataId that agrees with the metadata, or skipInvalid=true");
+        }
+        return store(policy, archive);
     }
 
-    ImportPreview preview() {
+    ImportPreview preview(ArchiveSyntax syntax) {
         ConfigOperator configuration = calls.configuration();
         ConfigArchive archive = read(true);
         call.await(configuration.catchUp());
-        return ImportPreview.of(archive, configuration, call.origin());
+        return ImportPreview.of(archive, configuration, call.origin()).with(syntax.check(archive));
     }
 
     private ConfigArchive read(boolean lenient) {
@@ -127,6 +143,22 @@ final class ConfigImport {
     }
 
     private Report store(Policy policy, ConfigArchive archive) {
+        boolean strict = call.params().get(STRICT);
+        Report report = apply(policy, archive);
+        List<Name> conflicts = report.failData();
+        if (strict && conflicts != null) {
+            Name first = conflicts.get(0);
+            String text = "existing entries: " + conflicts.size() + ", such as " + first.group() + "/" + first.dataId()
+                    + "; written: " + report.succCount() + " (expected: none that exists, or policy SKIP or OVERWRITE)";
+            throw new RejectedRequest(
+                    call.params().dialect() == NacosDialect.V1
+                            ? Response.text(409, text)
+                            : ResultBody.error(409, ResultBody.Code.CONFLICT, text));
+        }
+        return report;
+    }
+
+    private Report apply(Policy policy, ConfigArchive archive) {
         ConfigOperator configuration = calls.configuration();
         Map<ConfigKey, ConfigOperator.Draft> wanted = new LinkedHashMap<>(archive.entries());
         call.await(configuration.catchUp());

@@ -13,6 +13,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** {@code /v1/cs}, {@code /v2/cs} and the {@code cs} paths of v3: the table of entries, lists and archives. */
 final class ConfigRoutes {
@@ -42,13 +43,14 @@ final class ConfigRoutes {
             ConfigPolls polls,
             LongTexts longTexts,
             AccessPolicy policy,
+            LongSupplier nanos,
             Consumer<? super RegistryEvent> record) {
         ConfigCalls calls = new ConfigCalls(configuration, record);
         ConfigSearch search = new ConfigSearch(configuration, policy, longTexts);
         this.entries = new EntryOperations(calls, longTexts);
         this.lists = new ListOperations(
                 search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy));
-        this.archives = new ArchiveOperations(calls, search);
+        this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos));
         this.polls = polls;
     }
 

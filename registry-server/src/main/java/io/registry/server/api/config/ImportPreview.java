@@ -16,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param invalid entries that cannot be stored
  * @param unrecognized files that are no entries, and described entries that have no file
+ * @param syntax null if all texts are well-formed, and for a clone
  */
 record ImportPreview(
-        List<Name> added, List<Changed> changed, List<Name> equal, List<Invalid> invalid, List<String> unrecognized) {
+        List<Name> added,
+        List<Changed> changed,
+        List<Name> equal,
+        List<Invalid> invalid,
+        List<String> unrecognized,
+        ArchiveSyntax.@Nullable Findings syntax) {
 
     /** For all changed entries together. Escaped, it stays below the limit of a page. */
     private static final int SHOWN_CHARS_MAX = 2 << 20;
@@ -66,7 +72,12 @@ record ImportPreview(
                 archive.invalid().entrySet().stream()
                         .map(each -> new Invalid(UntrustedText.sanitize(each.getKey()), each.getValue()))
                         .toList(),
-                archive.unrecognized().stream().map(UntrustedText::sanitize).toList());
+                archive.unrecognized().stream().map(UntrustedText::sanitize).toList(),
+                null);
+    }
+
+    ImportPreview with(ArchiveSyntax.@Nullable Findings findings) {
+        return new ImportPreview(added, changed, equal, invalid, unrecognized, findings);
     }
 
     private static Imported imported(ConfigEntry entry, boolean withText) {

@@ -40,10 +40,11 @@ class ConfigCallsTest {
     private final Routes routes = NacosRoutes.open();
 
     ConfigCallsTest() {
-        new ConfigRoutes(member.configuration, member.polls, new LongTexts(2 << 20), member.policy(), event -> {
-                    RegistryEvent.Operated write = (RegistryEvent.Operated) event;
-                    audited.add(write.action() + " " + write.detail());
-                })
+        new ConfigRoutes(
+                        member.configuration, member.polls, new LongTexts(2 << 20), member.policy(), () -> 0, event -> {
+                            RegistryEvent.Operated write = (RegistryEvent.Operated) event;
+                            audited.add(write.action() + " " + write.detail());
+                        })
                 .addTo(routes);
     }
 

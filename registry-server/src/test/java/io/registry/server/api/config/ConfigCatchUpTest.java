@@ -27,7 +27,13 @@ class ConfigCatchUpTest {
     @CsvSource({"/v1/cs/configs, export=true", "/v1/cs/configs, exportV2=true", "/v3/admin/cs/config/export, ''"})
     void exportIsRefusedUntilTheMemberHasCaughtUp(String path, String query) {
         Routes routes = NacosRoutes.open();
-        new ConfigRoutes(member.configuration, member.polls, new LongTexts(2 << 20), member.policy(), event -> {})
+        new ConfigRoutes(
+                        member.configuration,
+                        member.polls,
+                        new LongTexts(2 << 20),
+                        member.policy(),
+                        () -> 0,
+                        event -> {})
                 .addTo(routes);
         Route route = Objects.requireNonNull(routes.find("GET", path));
         Handler export = route.handler();

@@ -1,0 +1,83 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.syntax.CheckQueue;
+import io.registry.server.syntax.Syntax;
+import io.registry.server.syntax.SyntaxError;
+import io.registry.server.syntax.WellFormedTexts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the malformed texts of an archive, for its preview.
+ *
+ * <p><b>Threading</b>: thread-safe; blocks.
+ */
+final class ArchiveSyntax {
+
+    /** No check begins later, since one can take seconds and an archive has thousands of texts. */
+    private static final Duration TIME_MAX = Duration.ofSeconds(5);
+
+    /** {@code unchecked} counts the texts for which there was no time. */
+    record Findings(List<Malformed> malformed, int unchecked) {}
+
+    record Malformed(String groupName, String dataId, int line, int column, String message) {}
+
+    private final ConfigOperator configuration;
+    private final LongSupplier nanos;
+    private final CheckQueue checks;
+
+    ArchiveSyntax(ConfigOperator configuration, LongSupplier nanos) {
+        this.configuration = configuration;
+        this.nanos = nanos;
+        this.checks = new CheckQueue(nanos, Integer.MAX_VALUE, TIME_MAX);
+    }
+
+    /** Returns null if all texts are well-formed. */
+    @Nullable
+    Findings check(ConfigArchive archive) {
+        long start = nanos.getAsLong();
+        List<Malformed> malformed = new ArrayList<>();
+        int unchecked = 0;
+        for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : archive.entries().entrySet()) {
+            ConfigKey key = each.getKey();
+            Syntax syntax = syntax(key, each.getValue());
+            if (syntax == null) {
+                continue;
+            }
+            if (nanos.getAsLong() - start > TIME_MAX.toNanos()) {
+                unchecked++;
+                continue;
+            }
+            try {
+                SyntaxError error = checks.check(
+                        syntax, Objects.requireNonNull(each.getValue().text()));
+                if (error != null) {
+                    malformed.add(
+                            new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message()));
+                }
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.OVER_LIMIT) {
+                    throw e;
+                }
+                unchecked++;
+            }
+        }
+        return malformed.isEmpty() && unchecked == 0 ? null : new Findings(malformed, unchecked);
+    }
+
+    private @Nullable Syntax syntax(ConfigKey key, ConfigOperator.Draft draft) {
+        ConfigEntry stored = configuration.get(key);
+        String type = Objects.requireNonNullElse(draft.type(), stored == null ? "" : stored.type());
+        return draft.encryptedDataKey().isEmpty() ? WellFormedTexts.syntaxOf(key, type) : null;
+    }
+}
