@@ -43,10 +43,13 @@ import {button, command, failed} from './ui.js';
  * @property {boolean} [dangerous]
  */
 
+const SUCCESS_SHOWN_MILLIS = 12_000;
+
 /** @type {unknown} */
 let message;
+let fading = 0;
 
-/** The outcome of the last action. It stays until it is dismissed. */
+/** The outcome of the last action. A failure stays until it is dismissed. */
 export function outcome() {
   return html`<div role="status">
     ${message ? html`<div class="toast">${message}${button(t('close'), () => announce(undefined))}</div>` : nothing}
@@ -54,9 +57,19 @@ export function outcome() {
 }
 
 /** @param {unknown} content */
-export function announce(content) {
+export function announce(content, fades = false) {
   message = content;
+  clearTimeout(fading);
+  if (fades) fading = setTimeout(fade, SUCCESS_SHOWN_MILLIS);
   redraw();
+}
+
+/** Waits while the user is in another tab, or about to use the message's buttons. */
+function fade() {
+  const toast = document.querySelector('.toast');
+  if (document.hidden || toast?.matches(':hover, :focus-within')) return announce(message, true);
+  toast?.animate({opacity: 0}, 400);
+  fading = setTimeout(() => announce(undefined), 300);
 }
 
 /** Reopens the dialog that had to wait for a login. @type {(() => void) | undefined} */
@@ -260,12 +273,13 @@ async function announceDone(action, values, {unreachable}, report) {
     button(t('undo'), async () => {
       announce(undefined);
       const {failure} = (await sendAll(action, after?.data, await undo(values))).result;
-      announce(failure ? [failed(failure, need), revert] : t('undone'));
+      announce(failure ? [failed(failure, need), revert] : t('undone'), !failure);
       refresh();
     });
   announce(
     html`<span>${report ?? t('done', title, subject)} ${unreachable && t('unreachable', unreachable.join(', '))}</span
       >${revert}`,
+    !unreachable,
   );
 }
 

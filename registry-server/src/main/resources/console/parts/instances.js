@@ -29,7 +29,8 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
           title: t('state'),
           sort: 'state',
           cell: row =>
-            html`${badge(TONES[row.state] ?? 'warn', term('state', row.state))}<small class="why"
+            html`${row.state === 'serving' && row.shown?.weight === 0 ? badge('warn', t('noWeight')) : badge(TONES[row.state] ?? 'warn', term('state', row.state))}<small
+                class="why"
                 >${why(row, checks)}</small
               >`,
         },

@@ -7,21 +7,33 @@ import {link} from '../route.js';
 import {t, term} from '../text.js';
 import {badge, heading, healthBar, icon, linkButton, tabs} from '../ui.js';
 
-/** @param {ServiceRow} row @returns {import('../ui.js').Tone} */
-export function serviceTone({instances, serving}) {
-  if (!instances) return 'plain';
-  if (!serving) return 'bad';
-  return serving < instances ? 'warn' : 'good';
+/** The states of the catalog, with their tones. */
+export const SERVICE_STATES = /** @type {const} */ ({
+  down: 'bad',
+  'none-serving': 'bad',
+  'partly-serving': 'warn',
+  serving: 'good',
+  empty: 'plain',
+});
+
+/** @param {ServiceRow} row */
+export function stateOf({instances, serving, outage}) {
+  if (outage) return 'down';
+  if (!serving) return instances ? 'none-serving' : 'empty';
+  return serving < instances ? 'partly-serving' : 'serving';
 }
 
 /** @param {ServiceRow} row */
-export const serviceState = row => badge(serviceTone(row), term('serviceState', serviceTone(row)));
+export const serviceTone = row => SERVICE_STATES[stateOf(row)];
+
+/** @param {ServiceRow} row */
+export const serviceState = row => badge(serviceTone(row), term('serviceState', stateOf(row)));
 
 /** @param {ServiceRow} row */
 export const serviceHealth = row =>
   html`<span class="service-health"
     >${healthBar(row)}<span
-      >${row.instances ? t('servingOf', row.serving, row.instances) : t('serviceState.plain')}</span
+      >${row.instances ? t('servingOf', row.serving, row.instances) : t('serviceState.empty')}</span
     ></span
   >`;
 

@@ -137,7 +137,7 @@ async function editService({summary: {service}, protectThreshold}) {
 }
 
 /** @param {Service} service */
-function deleteService(service) {
+export function deleteService(service) {
   propose({
     title: t('deleteService'),
     subject: service.serviceName,

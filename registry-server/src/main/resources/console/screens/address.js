@@ -6,9 +6,11 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {instanceTable} from '../parts/instances.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
-import {chosenAddress, link, listing, route} from '../route.js';
+import {chosenAddress, here, link, listing, route} from '../route.js';
 import {t, time} from '../text.js';
 import {
+  addressLink,
+  badge,
   button,
   card,
   failed,
@@ -49,8 +51,44 @@ export function view() {
     !name || drains.data?.totalCount
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
       : nothing,
-    name ? contents(target, clientId ?? address.ip) : nothing,
+    name ? contents(target, clientId ?? address.ip) : hosts(),
   ];
+}
+
+function hosts() {
+  // Links call every cursor `before`, so that a new filter drops it.
+  const {hosts: search, before: after} = route().params;
+  return card(
+    t('hosts'),
+    loaded(watch('admin/ns/hosts', {}, {search, after}), page => [
+      table(
+        page.hosts,
+        [
+          {title: t('address'), cell: addressLink},
+          {
+            title: t('instances'),
+            cell: ({serving, instances}) =>
+              badge(serving < instances ? 'warn' : 'good', t('servingOf', serving, instances)),
+          },
+          {
+            title: t('service'),
+            cell: row => [
+              serviceLink(row.service),
+              row.instances > 1 ? html`<small>${t('moreInstances', row.instances - 1)}</small>` : nothing,
+            ],
+          },
+        ],
+        {key: row => row.ip},
+      ),
+      after || page.next
+        ? html`<div class="pager">
+            ${after && linkButton(t('firstHosts'), here({}))}
+            ${page.next && linkButton(t('next'), here({before: page.next}))}
+          </div>`
+        : nothing,
+    ]),
+    filter('hosts', t('search')),
+  );
 }
 
 /** @param {Params} target @param {string | undefined} consumer */

@@ -2,15 +2,15 @@
 /** @import {Row} from '../types/entries.js' */
 /** @import {Filter} from '../parts/batches.js' */
 import {html, nothing} from '../lit.js';
-import {watch} from '../live.js';
-import {namespaceName} from '../namespaces.js';
+import {once, watch} from '../live.js';
+import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/batches.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {PAGE_SIZE, cloneTargets, entryCount, mayChange, wrapping} from '../parts/entries.js';
 import {may, mayOpen} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
-import {t} from '../text.js';
+import {count, t} from '../text.js';
 import {ago, button, card, choice, filter, filters, heading, icon, linkButton, loaded, pager, table} from '../ui.js';
 
 const TYPES = ['yaml', 'properties', 'json', 'xml', 'toml', 'html', 'text'];
@@ -34,8 +34,19 @@ export function view() {
       linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
     ]),
     configurationTabs(),
+    route().params.namespaceId ? nothing : otherNamespaces(namespaceId),
     may('discover', 'configuration', {namespaceId}) ? list(namespaceId) : openByName(namespaceId),
   ];
+}
+
+/** Until the user has chosen a namespace, the screen shows the default one, which is often empty. @param {string} shown */
+function otherNamespaces(shown) {
+  const others = once(NAMESPACES, {counts: true}).data?.filter(each => each.entries && each.namespaceId !== shown);
+  if (!others?.length) return nothing;
+  return html`<div class="tools other-namespaces">
+    <span>${t('entries.elsewhere')}</span>
+    ${others.map(({namespaceId, name, entries = 0}) => linkButton(html`${name} <strong>${count(entries)}</strong>`, here({namespaceId})))}
+  </div>`;
 }
 
 /** The list needs a permission on the whole namespace; one entry does not. @param {string} namespaceId */

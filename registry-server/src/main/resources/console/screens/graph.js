@@ -4,7 +4,7 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
-import {noServiceChosen, serviceHeading, serviceHealth, serviceTone} from '../parts/service-frame.js';
+import {noServiceChosen, serviceHeading, serviceHealth, serviceTone, stateOf} from '../parts/service-frame.js';
 import {chosenService, link} from '../route.js';
 import {count, t, term} from '../text.js';
 import {badge, card, loaded, permission, table} from '../ui.js';
@@ -84,7 +84,7 @@ function describe({application, summary}, centre) {
 
 /** Dubbo also subscribes to spellings of an interface that nobody provides. @param {ServiceRow} [summary] */
 const isDown = summary =>
-  summary?.serving === 0 && (summary.instances > 0 || !summary.service.serviceName.startsWith('providers:'));
+  summary?.serving === 0 && (stateOf(summary) !== 'empty' || !summary.service.serviceName.startsWith('providers:'));
 
 /** @param {ServiceRow} summary */
 const tone = summary => (isDown(summary) ? 'bad' : serviceTone(summary));
@@ -153,7 +153,7 @@ function nodeTable(title, centre, nodes) {
       {title, cell: named},
       {
         title: t('state'),
-        cell: ({summary}) => (summary ? badge(tone(summary), term('serviceState', serviceTone(summary))) : nothing),
+        cell: ({summary}) => (summary ? badge(tone(summary), term('serviceState', stateOf(summary))) : nothing),
       },
       {title: t('instances'), cell: ({summary}) => (summary ? serviceHealth(summary) : nothing)},
       {title: t('subscriptions'), kind: 'number', cell: node => count(node.subscriptions)},

@@ -1,6 +1,6 @@
 /** @import {Call, Result} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
-/** @import {Changed, ImportReport, Name, Preview} from '../types/entries.js' */
+/** @import {Changed, ImportReport, Malformed, Name, Preview} from '../types/entries.js' */
 import {announce, openDialog, propose} from '../action.js';
 import {send} from '../api.js';
 import {html, nothing, render} from '../lit.js';
@@ -9,7 +9,7 @@ import {namespaceName} from '../namespaces.js';
 import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
-import {tally, wrapping, written} from '../parts/entries.js';
+import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
@@ -119,9 +119,37 @@ function review(current, preview) {
         ? button(t('import.start'), () => start(current), 'primary')
         : nothing,
     ]),
+    syntaxFindings(preview),
     card(t(`import.${kind}`), kind === 'unreadable' ? files(unreadable) : entries(lists[kind], kind)),
     command(previewCall(current)),
   ];
+}
+
+/** @param {Preview} preview */
+function syntaxFindings({syntax}) {
+  if (!syntax) return nothing;
+  const {malformed, unchecked} = syntax;
+  return [
+    unchecked ? notice('warn', t('import.unchecked', unchecked)) : nothing,
+    malformed.length
+      ? card(t('import.malformed'), [
+          notice('bad', t('import.malformedCount', malformed.length)),
+          table(malformed.slice(0, PAGE_SIZE), [
+            {title: t('dataId'), cell: row => wrapping(row.dataId)},
+            {title: t('group'), cell: row => row.groupName},
+            {title: t('import.reason'), cell: row => t('import.errorAt', row.line, row.column, row.message)},
+          ]),
+          malformed.length > PAGE_SIZE ? t('andMore', malformed.length - PAGE_SIZE) : nothing,
+        ])
+      : nothing,
+  ];
+}
+
+/** The malformed texts that a policy writes. @param {Preview | undefined} preview @param {string} [policy] @returns {Malformed[]} */
+function malformedWritten(preview, policy) {
+  if (!preview?.syntax) return [];
+  const keys = new Set([...preview.added, ...(policy === 'OVERWRITE' ? preview.changed : [])].map(nameKey));
+  return preview.syntax.malformed.filter(each => keys.has(nameKey(each)));
 }
 
 /** @param {{file: string, reason: string}[]} rows */
@@ -202,10 +230,18 @@ function start({file, namespaceId = ''}) {
     title: t('import.title'),
     subject: t('import.into', file.name, namespaceName(namespaceId)),
     need: configPermission('operate', {namespaceId}),
-    fields: [policyField(() => Boolean(preview()?.changed.length))],
+    fields: [
+      policyField(() => Boolean(preview()?.changed.length)),
+      {
+        name: 'anyway',
+        label: t('import.anyway'),
+        type: 'checkbox',
+        when: ({policy}) => malformedWritten(preview(), policy).length > 0,
+      },
+    ],
     effect: ({policy}) =>
       loaded(current.preview ?? {}, data => effect(data, policy), configPermission('discover', {namespaceId})),
-    ready: ({policy}) => written(preview(), policy) > 0,
+    ready: ({policy, anyway}) => written(preview(), policy) > 0 && anyway !== 'false',
     calls: ({policy = 'SKIP'}) => ({
       method: 'POST',
       path: 'admin/cs/config/import',
@@ -223,7 +259,14 @@ function start({file, namespaceId = ''}) {
 /** @param {Preview} preview @param {string} [policy] */
 function effect(preview, policy) {
   const unused = preview.invalid.length + preview.unrecognized.length;
-  return [policyEffect(preview, policy), unused ? notice('warn', t('import.leavesOut', unused)) : nothing];
+  const malformed = malformedWritten(preview, policy);
+  return [
+    policyEffect(preview, policy),
+    malformed.length
+      ? [notice('bad', t('import.malformedCount', malformed.length)), someNames(malformed, malformed.length)]
+      : nothing,
+    unused ? notice('warn', t('import.leavesOut', unused)) : nothing,
+  ];
 }
 
 /** @param {Report} report */

@@ -1,4 +1,4 @@
-/** @import {ServiceDetail} from '../types/naming.js' */
+/** @import {ServiceDetail, ServiceRow} from '../types/naming.js' */
 /** @import {Service} from '../types.js' */
 import {propose} from '../action.js';
 import {nothing} from '../lit.js';
@@ -7,9 +7,9 @@ import {checksView} from '../parts/checks.js';
 import {instanceTable, register} from '../parts/instances.js';
 import {overrideTable} from '../parts/overrides.js';
 import {noServiceChosen, serviceHeading} from '../parts/service-frame.js';
-import {createService, settingsView} from '../parts/service-settings.js';
+import {createService, deleteService, settingsView} from '../parts/service-settings.js';
 import {chosenService, listing, route} from '../route.js';
-import {t, term} from '../text.js';
+import {t, term, time} from '../text.js';
 import {button, card, figures, filter, filters, icon, loaded, notice, permission} from '../ui.js';
 
 export function view() {
@@ -23,15 +23,25 @@ export function view() {
     const absent =
       !data.revision &&
       notice('plain', [t('noService'), button(t('createService'), () => createService(data.summary.service))]);
-    if (!tab) return [absent || nothing, instancesView(data)];
-    if (absent) return absent;
+    if (!tab) return [outageNotice(data.summary) ?? (absent || nothing), instancesView(data)];
+    if (absent) return outageNotice(data.summary) ?? absent;
     return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
   }
   return [
-    serviceHeading(service, detail.data?.revision ? detail.data : undefined, tab),
+    serviceHeading(service, detail.data?.revision || detail.data?.summary.outage ? detail.data : undefined, tab),
     loaded(detail, content, permission('discover', service)),
     detail.failure && listing().search ? filters(filter('search', t('search'))) : nothing,
   ];
+}
+
+/** @param {ServiceRow} summary */
+function outageNotice({service, instances, outage}) {
+  if (!outage) return undefined;
+  const text = t('outageSince', time(outage.sinceMillis), outage.subscriptions);
+  return notice(
+    'bad',
+    instances ? text : [`${text} ${t('outageRetire')}`, button(t('deleteService'), () => deleteService(service))],
+  );
 }
 
 /** @param {ServiceDetail} detail */

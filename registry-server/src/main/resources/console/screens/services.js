@@ -3,25 +3,45 @@ import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {firstStep} from '../parts/first-step.js';
 import {metadata} from '../parts/metadata.js';
-import {serviceHealth, serviceState} from '../parts/service-frame.js';
+import {SERVICE_STATES, serviceHealth, serviceState} from '../parts/service-frame.js';
 import {createService} from '../parts/service-settings.js';
-import {listing, route} from '../route.js';
+import {link, listing, route} from '../route.js';
 import {count, t, term} from '../text.js';
-import {button, card, filter, heading, icon, loaded, pager, serviceLink, table} from '../ui.js';
+import {
+  button,
+  card,
+  choice,
+  filter,
+  heading,
+  icon,
+  linkButton,
+  loaded,
+  notice,
+  pager,
+  serviceLink,
+  table,
+} from '../ui.js';
 
 /** @param {number} value */
 const unlessZero = value => (value ? count(value) : nothing);
 
+/** @param {string} state @returns {[string, string]} */
+const stateOption = state => [state, term('serviceState', state)];
+
 export function view() {
-  const {namespaceId, search} = route().params;
-  const services = watch('admin/ns/catalog', {}, {...listing(), namespaceId});
+  const {namespaceId, search, state} = route().params;
+  const services = watch('admin/ns/catalog', {}, {...listing(), namespaceId, state});
+  const down = watch('admin/ns/catalog', {namespaceId, state: 'down', pageSize: 1}).data?.totalCount;
   return [
     heading(
       t('services'),
       namespaceId ? t('servicesIn', namespaceName(namespaceId)) : t('servicesLead'),
       button([icon('plus'), t('createService')], () => createService(), 'primary'),
     ),
-    services.data?.totalCount === 0 && !search
+    down && state !== 'down'
+      ? notice('bad', [t('servicesDown', down), linkButton(t('show'), link('services', {state: 'down'}))])
+      : nothing,
+    services.data?.totalCount === 0 && !search && !state
       ? firstStep()
       : card(
           services.data ? t('found', services.data.totalCount) : t('services'),
@@ -30,7 +50,13 @@ export function view() {
               page.pageItems,
               [
                 {title: t('service'), sort: 'service', cell: row => serviceLink(row.service)},
-                {title: t('state'), cell: serviceState},
+                {
+                  title: t('state'),
+                  cell: row => [
+                    serviceState(row),
+                    row.outage && html`<small>${t('outageSubscriptions', row.outage.subscriptions)}</small>`,
+                  ],
+                },
                 {title: t('instances'), sort: 'instances', cell: serviceHealth},
                 {
                   title: term('state', 'unhealthy'),
@@ -53,7 +79,10 @@ export function view() {
             ),
             pager(page),
           ]),
-          filter('search', t('search')),
+          [
+            choice('state', t('state'), [['', t('all')], ...Object.keys(SERVICE_STATES).map(stateOption)]),
+            filter('search', t('search')),
+          ],
         ),
   ];
 }

@@ -9,7 +9,8 @@
  *   registered?: Settings, shown?: Settings, override?: Patch, cause?: string, atMillis?: number,
  *   source?: string}} Instance
  * @typedef {{service: Service, ephemeral: boolean, instances: number, serving: number, unhealthy: number,
- *   disabled: number, mirrored?: number, metadata?: Record<string, string>}} ServiceRow
+ *   disabled: number, mirrored?: number, metadata?: Record<string, string>,
+ *   outage?: {sinceMillis: number, subscriptions: number}}} ServiceRow
  * @typedef {{summary: ServiceRow, revision: number, protectThreshold?: number, reachProtectionThreshold: boolean,
  *   dnsName?: string, instances: Page<Instance>}} ServiceDetail
  * @typedef {{clusterName: string, healthyCheckPort: number, useInstancePortForCheck: boolean,
@@ -32,6 +33,7 @@
  *   'admin/ns/checks': {member?: string, instances: Page<Check>},
  *   'admin/ns/graph': Graph,
  *   'admin/ns/address': {instances: Page<Instance>, subscriptions: Page<Consumer>},
+ *   'admin/ns/hosts': {hosts: {ip: string, instances: number, serving: number, service: Service}[], next?: string},
  *   'admin/ns/consumers': {behind: number, consumers: Page<Consumer>},
  *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance},
  *   'admin/ns/drain/list': Page<Drain>,

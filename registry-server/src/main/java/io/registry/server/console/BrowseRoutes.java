@@ -1,11 +1,11 @@
 package io.registry.server.console;
 
-import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
-import io.registry.server.core.LocalState;
+import io.registry.server.core.Core;
+import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.query.Page;
@@ -30,10 +30,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Searches and lists services, instances and consumers. */
@@ -80,6 +80,13 @@ final class BrowseRoutes {
 
     private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
     private static final Param<String> NAMESPACE = Param.text("namespaceId", "Only this namespace; by default all.");
+    private static final Param<ServiceRow.State> STATE = Param.choice(
+            "state",
+            "Only services in this state; down means subscribers and no serving instance.",
+            List.of(ServiceRow.State.values()),
+            ServiceRow.State::externalName);
+    private static final Param.Given<String> AFTER =
+            Param.text("after", "The next of the previous page.").orElse("");
     private static final Param<String> IP =
             Param.text("ip", "The address. This or clientId is required, but not both.");
     private static final Param<String> CLIENT = Param.text("clientId", "The client that has registered the instances.");
@@ -95,6 +102,7 @@ final class BrowseRoutes {
     private static final Param.Given<SearchTerms> SEARCH = SearchTerms.PARAM.required();
 
     private final ServiceManager services;
+    private final Outages outages;
     private final PersistentStore store;
     private final InstanceRows instances;
     private final Consumers consumers;
@@ -102,13 +110,10 @@ final class BrowseRoutes {
     private final ConsoleFeature.DnsNames dns;
 
     BrowseRoutes(
-            LocalState local,
-            InstanceRows instances,
-            Consumers consumers,
-            AccessPolicy policy,
-            ConsoleFeature.DnsNames dns) {
-        this.services = local.services();
-        this.store = local.store();
+            Core core, InstanceRows instances, Consumers consumers, AccessPolicy policy, ConsoleFeature.DnsNames dns) {
+        this.services = core.local().services();
+        this.outages = core.outages();
+        this.store = core.local().store();
         this.instances = instances;
         this.consumers = consumers;
         this.policy = policy;
@@ -122,6 +127,7 @@ final class BrowseRoutes {
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/catalog/service", serviceOperation(), Watch.LOCAL)
                 .with(Access.inspect(Subject.ALL))
+                .get("/hosts", hostsOperation(routes), Watch.LOCAL)
                 .get("/address", addressOperation(routes), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE_OR_ALL))
                 .get("/consumers", consumersOperation(routes), Watch.ACROSS_MEMBERS);
@@ -135,7 +141,7 @@ final class BrowseRoutes {
 
     private Operation catalogOperation(Routes routes) {
         return Operation.of("Lists the services that the user may see, with counts.", routes.limited(this::catalog))
-                .params(NAMESPACE, LISTING)
+                .params(NAMESPACE, STATE, LISTING)
                 .returns(Page.class, ServiceRow.class);
     }
 
@@ -144,19 +150,47 @@ final class BrowseRoutes {
         ListQuery listing = params.get(LISTING);
         Comparator<ServiceRow> order = listing.order(COLUMNS, BY_NAME);
         String namespace = params.get(NAMESPACE);
-        Collection<ServiceKey> all = namespace == null
-                ? services.services()
-                : services.services(namespace).keySet();
-        List<ServiceKey> found = all.stream()
+        ServiceRow.State state = params.get(STATE);
+        Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key), outages);
+        List<ServiceKey> found = listed(namespace)
                 .filter(key -> listing.search().match(key.name(), key.group(), key.namespace()))
                 .filter(visibleTo(call.caller()))
+                // The list of services always asks for these, so spare it counting all instances.
+                .filter(key ->
+                        state != ServiceRow.State.DOWN || outages.current().containsKey(key))
+                .filter(key -> state == null || row.apply(key).state() == state)
                 .toList();
-        Function<ServiceKey, ServiceRow> row = key -> ServiceRow.of(services.viewOrAbsent(key));
         // In the index's own order, only the services on the page need their instances counted.
         return RecordJson.success(
                 listing.sort().isEmpty()
                         ? listing.page(found.stream(), found.size()).map(row)
                         : listing.page(found.stream().map(row).toList(), order, found.size()));
+    }
+
+    /** Returns the services in order, with those that are down and have expired. */
+    private Stream<ServiceKey> listed(@Nullable String namespace) {
+        Set<ServiceKey> down = outages.current().keySet();
+        Collection<ServiceKey> existing = namespace == null
+                ? services.services()
+                : services.services(namespace).keySet();
+        return Stream.concat(
+                        down.stream()
+                                .filter(key ->
+                                        namespace == null || key.namespace().equals(namespace)),
+                        existing.stream().filter(key -> !down.contains(key)))
+                .sorted();
+    }
+
+    private Operation hostsOperation(Routes routes) {
+        return Operation.of("Lists the addresses that have instances, 50 at a time.", routes.limited(this::hosts))
+                .params(SearchTerms.PARAM, AFTER)
+                .returns(Hosts.class);
+    }
+
+    private Response hosts(HttpCall call) {
+        Params params = call.params();
+        return RecordJson.success(
+                Hosts.find(services, params.get(SearchTerms.PARAM), params.get(AFTER), ListQuery.FIRST.pageSize()));
     }
 
     private Operation serviceOperation() {
@@ -170,7 +204,7 @@ final class BrowseRoutes {
         ServiceView view = services.viewOrAbsent(params.get(ServiceNames.SERVICE));
         ServiceMetadata settings = view.metadata();
         return RecordJson.success(new ServiceDetail(
-                ServiceRow.of(view),
+                ServiceRow.of(view, outages),
                 view.revision(),
                 settings == null ? null : settings.protectThreshold(),
                 view.payload(Selection.ALL).reachProtectionThreshold(),
@@ -242,7 +276,7 @@ final class BrowseRoutes {
         SearchTerms search = call.params().get(SEARCH);
         Principal caller = call.caller();
         // Shortest first, so that an exact match is never crowded out.
-        List<ServiceName> named = services.services().stream()
+        List<ServiceName> named = listed(null)
                 .filter(key -> search.match(key.name()))
                 .filter(visibleTo(caller))
                 .sorted(Comparator.comparingInt(key -> key.name().length()))
@@ -278,15 +312,8 @@ final class BrowseRoutes {
     }
 
     private Collection<String> addresses(SearchTerms search) {
-        NavigableSet<String> found =
-                new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
-        for (ServiceKey key : services.services()) {
-            for (Instance instance : services.viewOrAbsent(key).instances()) {
-                if (search.match(instance.ip()) && found.add(instance.ip()) && found.size() > HITS_MAX) {
-                    found.pollLast();
-                }
-            }
-        }
-        return found;
+        return Hosts.find(services, search, "", HITS_MAX).hosts().stream()
+                .map(Hosts.Row::ip)
+                .toList();
     }
 }

@@ -78,7 +78,7 @@ public final class ConsoleFeature implements Feature {
         InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
         Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, node.nanos());
         new ConsoleFiles().addTo(routes);
-        new BrowseRoutes(core.local(), instances, consumers, node.policy(), sources.dns()).addTo(routes);
+        new BrowseRoutes(core, instances, consumers, node.policy(), sources.dns()).addTo(routes);
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
         new GraphRoutes(core, consumers, cluster, node.policy()).addTo(routes);
         new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);

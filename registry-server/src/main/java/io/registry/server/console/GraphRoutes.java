@@ -5,6 +5,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.Core;
+import io.registry.server.core.outage.Outages;
 import io.registry.server.core.push.SubscriptionState;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.http.Access;
@@ -105,6 +106,7 @@ final class GraphRoutes {
 
     private final Core core;
     private final ServiceManager services;
+    private final Outages outages;
     private final Consumers consumers;
     private final AccessPolicy policy;
     private final Function<ServiceName, ClusterCalls.Results<Part>> parts;
@@ -112,6 +114,7 @@ final class GraphRoutes {
     GraphRoutes(Core core, Consumers consumers, ClusterCalls cluster, AccessPolicy policy) {
         this.core = core;
         this.services = core.local().services();
+        this.outages = core.outages();
         this.consumers = consumers;
         this.policy = policy;
         parts = cluster.define("graph", ServiceName.class, Part.class, service -> local(service.key()));
@@ -148,7 +151,7 @@ final class GraphRoutes {
                 .distinct()
                 .count();
         Graph graph = new Graph(
-                ServiceRow.of(services.viewOrAbsent(service)),
+                ServiceRow.of(services.viewOrAbsent(service), outages),
                 all.stream().mapToInt(Part::own).sum(),
                 callers.stream().limit(NODES_MAX).toList(),
                 omitted(callers, all, Part::callers),
@@ -187,7 +190,8 @@ final class GraphRoutes {
                         .orElse(null),
                 service == null
                         ? null
-                        : ServiceRow.of(services.viewOrAbsent(service.key())).withoutMetadata(),
+                        : ServiceRow.of(services.viewOrAbsent(service.key()), outages)
+                                .withoutMetadata(),
                 sum.subscriptions(),
                 sum.guessed());
     }

@@ -2,17 +2,22 @@ package io.registry.server.console;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.outage.Outage;
+import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A service in a list.
  *
- * @param serving the instances that are healthy and enabled
+ * @param serving the instances that are healthy and enabled, and have a weight
+ * @param disabled also counts healthy instances with weight 0
  * @param mirrored the copies of instances that are registered in another registry; null if there are none
  * @param metadata null if it has none
+ * @param outage null unless it has subscribers and no serving instance
  */
 record ServiceRow(
         ServiceName service,
@@ -22,30 +27,59 @@ record ServiceRow(
         int unhealthy,
         int disabled,
         @Nullable Integer mirrored,
-        @Nullable Map<String, String> metadata) {
+        @Nullable Map<String, String> metadata,
+        @Nullable Down outage) {
 
-    static ServiceRow of(ServiceView view) {
+    record Down(long sinceMillis, int subscriptions) {}
+
+    /** The first that applies, in this order. */
+    enum State {
+        DOWN,
+        EMPTY,
+        NONE_SERVING,
+        PARTLY_SERVING,
+        SERVING;
+
+        String externalName() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    static ServiceRow of(ServiceView view, Outages outages) {
         int unhealthy = 0;
-        int disabled = 0;
+        int serving = 0;
         int mirrored = 0;
         for (Instance instance : view.instances()) {
             mirrored += MirrorIds.isCopy(instance) ? 1 : 0;
-            disabled += instance.enabled() ? 0 : 1;
+            serving += ServiceView.takesTraffic(instance) ? 1 : 0;
             unhealthy += instance.enabled() && !instance.healthy() ? 1 : 0;
         }
+        // The view is up to a round ahead of the outages.
+        Outage outage = serving > 0 ? null : outages.current().get(view.key());
         ServiceMetadata settings = view.metadata();
         return new ServiceRow(
                 ServiceName.of(view.key()),
                 view.ephemeral(),
                 view.size(),
-                view.size() - unhealthy - disabled,
+                serving,
                 unhealthy,
-                disabled,
+                view.size() - serving - unhealthy,
                 mirrored == 0 ? null : mirrored,
-                settings == null || settings.metadata().isEmpty() ? null : settings.metadata());
+                settings == null || settings.metadata().isEmpty() ? null : settings.metadata(),
+                outage == null ? null : new Down(outage.sinceMillis(), outage.subscriptions()));
+    }
+
+    State state() {
+        if (outage != null) {
+            return State.DOWN;
+        }
+        if (serving == 0) {
+            return instances == 0 ? State.EMPTY : State.NONE_SERVING;
+        }
+        return serving < instances ? State.PARTLY_SERVING : State.SERVING;
     }
 
     ServiceRow withoutMetadata() {
-        return new ServiceRow(service, ephemeral, instances, serving, unhealthy, disabled, mirrored, null);
+        return new ServiceRow(service, ephemeral, instances, serving, unhealthy, disabled, mirrored, null, outage);
     }
 }

@@ -2,7 +2,6 @@ package io.registry.server.console;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import com.microsoft.playwright.Locator;
 import io.registry.server.testkit.TestServer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -41,7 +40,7 @@ abstract class BrowserSuite {
     final void dismissLeftovers() {
         if (shared != null) {
             shared.page().evaluate("document.querySelector('dialog')?.close()");
-            shared.page().locator(".toast button:last-child").all().forEach(Locator::click);
+            shared.page().evaluate("document.querySelector('.toast > button:last-child')?.click()");
         }
     }
 

@@ -53,6 +53,48 @@ class ConsoleCallsTest implements NamingCallsContract {
     }
 
     @Test
+    void servicesAreFilteredByStateAndHostsArePaged() {
+        for (int i = 1; i <= 51; i++) {
+            here.register("fleet-a", "127.44.0." + i, i == 9 ? "&enabled=false" : "");
+        }
+        here.register("fleet-b", "127.44.0.1", "&weight=0");
+        here.await("admin/ns/catalog?search=fleet-", "instances", "51", "1");
+        String catalog = "admin/ns/catalog?search=fleet-&state=";
+        String hosts = "admin/ns/hosts?search=127.44.";
+
+        assertThat(here.values(catalog + "partly-serving", "serviceName")).containsExactly("fleet-a");
+        assertThat(here.values(catalog + "none-serving", "serviceName")).containsExactly("fleet-b");
+        assertThat(here.values(catalog + "down", "serviceName")).isEmpty();
+        JsonNode first = here.get(hosts);
+        assertThat(first.path("hosts")).hasSize(50);
+        assertThat(first.at("/hosts/0").toString()).contains("\"127.44.0.1\",\"instances\":2,\"serving\":1");
+        JsonNode last = here.get(hosts + "&after=" + first.path("next").asString());
+        assertThat(last.findValuesAsString("ip")).containsExactly("127.44.0.51");
+        assertThat(last.has("next")).isFalse();
+        for (int i = 1; i <= 51; i++) {
+            here.remove("fleet-a", "127.44.0." + i);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void anOutageShowsOnAnotherMemberUntilTheServiceIsDeleted() {
+        String down = "admin/ns/catalog?search=retired&state=down";
+        here.register("retired", "127.45.0.1", "");
+        there.await("admin/ns/catalog?search=retired", "instances", "1");
+        try (Application consumer = Application.connect(there, "shop", "127.45.0.2")) {
+            consumer.subscribe("retired", "");
+            here.remove("retired", "127.45.0.1");
+            here.await(down, "subscriptions", "1");
+
+            here.call("DELETE", "admin/ns/service?serviceName=retired");
+
+            here.await(down, "serviceName");
+            there.await(down, "serviceName");
+        }
+    }
+
+    @Test
     void theCatalogIsSearchedSortedAndPagedWithinTheUsersRights() {
         here.register("cat-a", "127.1.0.1", "");
         here.register("cat-b", "127.1.0.1", "");
@@ -310,6 +352,7 @@ class ConsoleCallsTest implements NamingCallsContract {
         "admin/ns/catalog?search=1+2+3+4+5+6+7+8+9,search",
         "admin/ns/consumers?pageNo=2147483647,pageNo",
         "admin/ns/consumers?port=80,ip",
+        "admin/ns/catalog?state=up,state",
         "admin/ns/address,ip",
         "admin/ns/address?ip=a&clientId=b,clientId",
         "admin/ns/history?before=7,before",

@@ -93,6 +93,7 @@ class OpenApiTest {
                 .containsExactlyInAnyOrder(
                         "/v3/admin/ns/catalog",
                         "/v3/admin/ns/catalog/service",
+                        "/v3/admin/ns/hosts",
                         "/v3/admin/ns/service",
                         "/v3/admin/ns/drain/list",
                         "/v3/admin/ns/hold/list",

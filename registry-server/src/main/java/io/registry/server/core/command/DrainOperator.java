@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServiceView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -125,9 +126,8 @@ public final class DrainOperator {
             List<Instance> all = services.viewOrAbsent(key).instances();
             instances += (int) all.stream().filter(drain::covers).count();
             affected++;
-            List<Instance> usable = all.stream()
-                    .filter(each -> each.healthy() && each.enabled())
-                    .toList();
+            List<Instance> usable =
+                    all.stream().filter(ServiceView::takesTraffic).toList();
             if (!usable.isEmpty() && usable.stream().allMatch(drain::covers)) {
                 emptiedCount++;
                 if (emptied.size() < EMPTIED_MAX) {
