@@ -204,7 +204,8 @@ final class ReplicatedState {
                 base.properties().refuseMalformed()
                         ? new WellFormedTexts(
                                 base.clock()::nanos, base.threads().serial("registry-syntax"))
-                        : ConfigOperator.TextCheck.NONE);
+                        : ConfigOperator.TextCheck.NONE,
+                base.properties().cipherAes());
     }
 
     Core core() {

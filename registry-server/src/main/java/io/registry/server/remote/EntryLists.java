@@ -57,10 +57,11 @@ public record EntryLists(RemoteServer server, int pageSize) {
     private Row row(JsonNode row) throws RemoteException {
         boolean v3 = server.speaksV3();
         String tenant = Json.text(row, v3 ? "namespaceId" : "tenant");
+        String text = v3 ? null : StoredText.of(row);
         return new Row(
                 new ConfigKey(tenant, Json.required(row, v3 ? "groupName" : "group"), Json.required(row, "dataId")),
                 tenant,
-                v3 ? Json.text(row, "md5") : ConfigOperator.md5(Json.text(row, "content")),
+                text == null ? Json.text(row, "md5") : ConfigOperator.md5(text),
                 Json.text(row, "type"),
                 Json.text(row, "appName"));
     }

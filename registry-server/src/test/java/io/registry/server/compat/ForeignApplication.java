@@ -58,6 +58,11 @@ final class ForeignApplication {
         return new ForeignApplication(name, classes + File.pathSeparator + jars);
     }
 
+    /** Adds the drivers of Nacos clients to its class path. */
+    ForeignApplication withDrivers() {
+        return new ForeignApplication(name, classPath + File.pathSeparator + NacosClient.ownClasses());
+    }
+
     /** Starts one of its programs and waits until it is there; the caller closes it. */
     DrivenProcess start(String mainClass, String... args) {
         try {

@@ -101,8 +101,11 @@ final class NacosClient implements AutoCloseable {
 
     /** Returns the jars of a released client, as a class path has them. */
     static String classPath(ClientVersion version) {
-        return MavenArtifacts.classPath(
-                "nacos-client-" + version.artifactVersion(), """
+        return MavenArtifacts.classPath("nacos-client-" + version.artifactVersion(), dependencies(version));
+    }
+
+    static String dependencies(ClientVersion version) {
+        return """
                   <dependencies>
                     <dependency>
                       <groupId>com.alibaba.nacos</groupId>
@@ -116,7 +119,7 @@ final class NacosClient implements AutoCloseable {
                       <version>1.7.36</version>
                     </dependency>
                   </dependencies>
-                """.formatted(version.artifactVersion()));
+                """.formatted(version.artifactVersion());
     }
 
     private static void foreign(List<String> command, ClientVersion version, Path directory) {

@@ -108,7 +108,8 @@ final class GrpcFixture {
                 () -> 1,
                 () -> true,
                 new ConfigOperator.Limits(1_000, 1_000, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
-                ConfigOperator.TextCheck.NONE);
+                ConfigOperator.TextCheck.NONE,
+                false);
         return new ConfigRequests(configuration, core.configListeners, authorizer);
     }
 

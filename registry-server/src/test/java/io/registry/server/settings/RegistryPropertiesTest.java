@@ -144,6 +144,7 @@ class RegistryPropertiesTest {
         expected.put("registry.override.incarnation-gap", "60s");
         expected.put("registry.prometheus-sd.enabled", "true");
         expected.put("registry.config.refuse-malformed", "false");
+        expected.put("registry.config.cipher-aes", "false");
         expected.put("registry.access.admin-password", "");
         expected.put("registry.access.reset-admin", "false");
         expected.put("registry.access.token-keys", "");

@@ -128,7 +128,7 @@ final class ConfigBatches {
             chars += entry.text().length();
             ConfigKey target = ConfigNames.key(
                     namespace, orElse(copy.group(), source.group()), orElse(copy.dataId(), source.dataId()));
-            if (drafts.put(target, draft(entry)) != null) {
+            if (drafts.put(target, configuration.encryption().copy(source, entry, target)) != null) {
                 throw Params.refusal("body", target + " twice", "a name of its own for each copy");
             }
         }
@@ -145,16 +145,6 @@ final class ConfigBatches {
 
     private static String orElse(@Nullable String name, String original) {
         return name == null || name.isBlank() ? original : name.strip();
-    }
-
-    private static ConfigOperator.Draft draft(ConfigEntry entry) {
-        return new ConfigOperator.Draft(
-                entry.text(),
-                entry.type(),
-                entry.encryptedDataKey(),
-                entry.application(),
-                entry.description(),
-                entry.tags());
     }
 
     /** An id that no entry has counts as removed, so that the call can be repeated. */

@@ -55,7 +55,7 @@ final class ConfigCalls {
                     "clearAppName", "If true, the entry no longer belongs to an application.")
             .orElse(false);
     private static final Param.Given<String> DATA_KEY = Param.text(
-                    "encryptedDataKey", "The key of a text that the client has encrypted; stored as sent.")
+                    "encryptedDataKey", "The key of a text that the client has encrypted. Send none with plain text.")
             .orElse("");
     private static final Param<String> DESCRIPTION = Param.text(
                     "desc", "The description. Absent, it stays as it is; blank removes it.")

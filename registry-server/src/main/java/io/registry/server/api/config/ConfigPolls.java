@@ -98,7 +98,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         }
     }
 
-    private static final class Poll {
+    private final class Poll {
         final CompletableFuture<Response> response = new CompletableFuture<>();
         final Map<ConfigKey, WatchedEntry> entries = new ConcurrentHashMap<>();
         volatile Cancellable end = () -> {};
@@ -117,7 +117,8 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                     address,
                     application,
                     Origin.Protocol.HTTP,
-                    Objects.requireNonNull(entries.get(key)).md5());
+                    configuration.storedMd5(
+                            key, Objects.requireNonNull(entries.get(key)).md5()));
         }
     }
 

@@ -1,7 +1,10 @@
 package io.registry.server.api.config;
 
+import io.registry.server.core.config.Encryption;
 import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Tells in what two entries differ, apart from their times and ids. */
@@ -19,11 +22,17 @@ final class EntryDifferences {
 
     private EntryDifferences() {}
 
-    /** Returns the names of the fields, as {@link EntryRow} has them. */
-    static List<String> between(ConfigEntry one, ConfigEntry other) {
+    /** Returns the names of the fields, as {@link EntryRow} has them. Texts that can be decrypted compare without their keys. */
+    static List<String> between(Encryption encryption, ConfigKey key, ConfigEntry one, ConfigEntry other) {
+        String plain = encryption.decrypt(key, one);
+        String otherPlain = plain == null ? null : encryption.decrypt(key, other);
+        Set<String> ignored = otherPlain == null
+                ? Set.of()
+                : otherPlain.equals(plain) ? Set.of("encryptedDataKey", "content") : Set.of("encryptedDataKey");
         return FIELDS.stream()
                 .filter(field -> !field.value().apply(one).equals(field.value().apply(other)))
                 .map(Field::name)
+                .filter(name -> !ignored.contains(name))
                 .toList();
     }
 }

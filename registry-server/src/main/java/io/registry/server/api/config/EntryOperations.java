@@ -74,7 +74,7 @@ final class EntryOperations {
         if (entry == null) {
             return Response.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
         }
-        return withHeaders(encode(entry, () -> Response.text(200, entry.text())), entry);
+        return withHeaders(encode(entry, () -> Response.text(200, text(call, entry))), entry);
     }
 
     Operation readV2Operation() {
@@ -87,7 +87,7 @@ final class EntryOperations {
         ConfigEntry entry = calls.get(call);
         return entry == null
                 ? Response.bare(404, ABSENT_V2)
-                : withHeaders(encode(entry, () -> RecordJson.success(entry.text())), entry);
+                : withHeaders(encode(entry, () -> RecordJson.success(text(call, entry))), entry);
     }
 
     Operation detailOperation(int absentStatus) {
@@ -137,7 +137,14 @@ final class EntryOperations {
         return response.with(headers).uncached();
     }
 
-    private static EntryRow row(HttpCall call, ConfigEntry entry) {
-        return EntryRow.of(call.params().get(ConfigParams.KEY), entry, true);
+    private String text(HttpCall call, ConfigEntry entry) {
+        // The clients of v3 decrypt by themselves, as those of gRPC do.
+        return call.path().startsWith("/v3/client/")
+                ? entry.text()
+                : calls.configuration().encryption().text(call.params().get(ConfigParams.KEY), entry);
+    }
+
+    private EntryRow row(HttpCall call, ConfigEntry entry) {
+        return EntryRow.of(call.params().get(ConfigParams.KEY), entry, text(call, entry));
     }
 }

@@ -5,7 +5,11 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import org.jspecify.annotations.Nullable;
 
-/** An entry in a response, with the field names of all API versions. An empty description or list of tags is left out. */
+/**
+ * An entry in a response, with the field names of all API versions. An empty description or list of tags is left out.
+ *
+ * @param decrypted true if the content is not the stored text, to which MD5 and data key belong; otherwise left out
+ */
 record EntryRow(
         String id,
         String dataId,
@@ -24,15 +28,20 @@ record EntryRow(
         long lastModified,
         boolean beta,
         @Nullable String desc,
-        @Nullable String configTags) {
+        @Nullable String configTags,
+        @Nullable Boolean decrypted) {
 
     static EntryRow of(ConfigKey key, ConfigEntry entry, boolean withText) {
+        return of(key, entry, withText ? entry.text() : null);
+    }
+
+    static EntryRow of(ConfigKey key, ConfigEntry entry, @Nullable String text) {
         return new EntryRow(
                 Long.toString(entry.id()),
                 key.dataId(),
                 key.group(),
                 key.group(),
-                withText ? entry.text() : null,
+                text,
                 entry.md5(),
                 entry.encryptedDataKey(),
                 key.namespace().equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : key.namespace(),
@@ -45,6 +54,7 @@ record EntryRow(
                 entry.changedMillis(),
                 false,
                 entry.description().isEmpty() ? null : entry.description(),
-                entry.tags().isEmpty() ? null : String.join(",", entry.tags()));
+                entry.tags().isEmpty() ? null : String.join(",", entry.tags()),
+                text == null || text.equals(entry.text()) ? null : true);
     }
 }

@@ -54,15 +54,19 @@ record ImportPreview(
                 added.add(new Name(key.group(), key.dataId()));
                 continue;
             }
-            ConfigEntry after = configuration.preview(origin, each.getValue(), before);
-            List<String> differences = EntryDifferences.between(before, after);
+            ConfigEntry after = configuration.preview(origin, key, each.getValue(), before);
+            List<String> differences = EntryDifferences.between(configuration.encryption(), key, before, after);
             if (differences.isEmpty()) {
                 equal.add(new Name(key.group(), key.dataId()));
                 continue;
             }
-            boolean shown = !after.text().equals(before.text()) && after.text().length() <= room;
+            boolean shown = differences.contains("content") && after.text().length() <= room;
             room -= shown ? after.text().length() : 0;
-            changed.add(new Changed(key.group(), key.dataId(), differences, imported(after, shown)));
+            changed.add(new Changed(
+                    key.group(),
+                    key.dataId(),
+                    differences,
+                    imported(after, shown ? configuration.encryption().text(key, after) : null)));
         }
         configuration.checkRoom(added.size());
         return new ImportPreview(
@@ -80,12 +84,8 @@ record ImportPreview(
         return new ImportPreview(added, changed, equal, invalid, unrecognized, findings);
     }
 
-    private static Imported imported(ConfigEntry entry, boolean withText) {
+    private static Imported imported(ConfigEntry entry, @Nullable String text) {
         return new Imported(
-                withText ? entry.text() : null,
-                entry.type(),
-                entry.description(),
-                String.join(",", entry.tags()),
-                entry.application());
+                text, entry.type(), entry.description(), String.join(",", entry.tags()), entry.application());
     }
 }

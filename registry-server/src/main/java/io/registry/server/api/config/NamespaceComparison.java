@@ -87,7 +87,7 @@ final class NamespaceComparison {
             if (isHere || (key.namespace().equals(there) && !all.containsKey(in(here, key)))) {
                 ConfigKey name = in(here, key);
                 if (query.filter().test().test(Map.entry(name, entry))) {
-                    State state = isHere ? state(entry, all.get(in(there, key))) : State.ONLY_THERE;
+                    State state = isHere ? state(key, entry, all.get(in(there, key))) : State.ONLY_THERE;
                     found.computeIfAbsent(state, any -> new ArrayList<>()).add(name);
                 }
             }
@@ -110,15 +110,20 @@ final class NamespaceComparison {
         return new ConfigKey(namespace, key.group(), key.dataId());
     }
 
-    private static State state(@Nullable ConfigEntry here, @Nullable ConfigEntry there) {
+    private State state(ConfigKey key, @Nullable ConfigEntry here, @Nullable ConfigEntry there) {
         if (here == null || there == null) {
             return here == null ? State.ONLY_THERE : State.ONLY_HERE;
         }
-        return EntryDifferences.between(here, there).isEmpty() ? State.EQUAL : State.DIFFERENT;
+        return EntryDifferences.between(configuration.encryption(), key, here, there)
+                        .isEmpty()
+                ? State.EQUAL
+                : State.DIFFERENT;
     }
 
-    private static Row row(ConfigKey key, @Nullable ConfigEntry here, @Nullable ConfigEntry there) {
-        List<String> differences = here == null || there == null ? List.of() : EntryDifferences.between(here, there);
-        return new Row(key.group(), key.dataId(), state(here, there).word, differences);
+    private Row row(ConfigKey key, @Nullable ConfigEntry here, @Nullable ConfigEntry there) {
+        List<String> differences = here == null || there == null
+                ? List.of()
+                : EntryDifferences.between(configuration.encryption(), key, here, there);
+        return new Row(key.group(), key.dataId(), state(key, here, there).word, differences);
     }
 }

@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.registry.server.core.config.Encryption;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigVersion;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +26,14 @@ record VersionDiff(
     private record Side(String md5, String text, String dataKey, String extInfo) {
         static final Side ABSENT = new Side("", "", "", "");
 
-        static Side of(ConfigEntry entry) {
-            return new Side(entry.md5(), entry.text(), entry.encryptedDataKey(), VersionRow.extInfo(entry));
+        static Side of(ConfigEntry entry, String text) {
+            return new Side(entry.md5(), text, entry.encryptedDataKey(), VersionRow.extInfo(entry));
         }
     }
 
     /** {@code next} is the entry of the following version, or else the present one. */
-    static VersionDiff of(ConfigVersion version, @Nullable ConfigEntry next) {
-        Side held = Side.of(version.entry());
+    static VersionDiff of(ConfigVersion version, @Nullable ConfigEntry next, Encryption encryption) {
+        Side held = Side.of(version.entry(), encryption.text(version.key(), version.entry()));
         return switch (version.change()) {
             case CREATED -> of(version, Side.ABSENT, held);
             case DELETED -> of(version, held, Side.ABSENT);
@@ -40,13 +41,15 @@ record VersionDiff(
                 of(
                         version,
                         held,
-                        next != null && next.changedMillis() == version.changedMillis() ? Side.of(next) : null);
+                        next != null && next.changedMillis() == version.changedMillis()
+                                ? Side.of(next, encryption.text(version.key(), next))
+                                : null);
         };
     }
 
     private static VersionDiff of(ConfigVersion version, Side before, @Nullable Side after) {
         return new VersionDiff(
-                VersionRow.of(version, false),
+                VersionRow.of(version, null),
                 before.md5(),
                 before.text(),
                 before.dataKey(),

@@ -132,7 +132,7 @@ final class VersionRoutes {
 
     private Operation readV1Operation() {
         Handler listOrOne = call -> call.params().get(SEARCH) == null
-                ? version(call, Api.V1, VersionRoutes::withText)
+                ? version(call, Api.V1, this::withText)
                 : Response.jsonUtf8(list(call).toBytes());
         return Operation.of("Returns a version of an entry; with search a list of them.", listOrOne)
                 .params(ConfigParams.KEY, VERSION_ID, SEARCH, PAGING)
@@ -143,7 +143,7 @@ final class VersionRoutes {
     private Operation versionOperation(Api api) {
         return orNull(
                 api,
-                Operation.of(ONE, call -> version(call, api, VersionRoutes::withText))
+                Operation.of(ONE, call -> version(call, api, this::withText))
                         .params(ConfigParams.KEY, VERSION)
                         .returns(VersionRow.class));
     }
@@ -163,7 +163,7 @@ final class VersionRoutes {
         long id = call.params().get(ENTRY_ID);
         for (ConfigVersion version : history.versions(key)) {
             if (version.entry().id() == id) {
-                return success(api, version, VersionRoutes::withText);
+                return success(api, version, this::withText);
             }
         }
         return api.absent(ENTRY_ID.refusal(id, "the id that " + key + " has in one of its versions"));
@@ -174,8 +174,8 @@ final class VersionRoutes {
         return longTexts.encode(2L * version.entry().text().length(), () -> api.success(row.apply(version)));
     }
 
-    private static VersionRow withText(ConfigVersion version) {
-        return VersionRow.of(version, true);
+    private VersionRow withText(ConfigVersion version) {
+        return VersionRow.of(version, configuration.encryption().text(version.key(), version.entry()));
     }
 
     private Operation diffOperation(Api api) {
@@ -196,7 +196,7 @@ final class VersionRoutes {
                 next = other.entry();
             }
         }
-        return VersionDiff.of(version, next);
+        return VersionDiff.of(version, next, configuration.encryption());
     }
 
     private Operation entriesV1Operation(Routes routes) {

@@ -55,7 +55,7 @@ record VersionRow(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    static VersionRow of(ConfigVersion version, boolean withText) {
+    static VersionRow of(ConfigVersion version, @Nullable String text) {
         ConfigKey key = version.key();
         ConfigEntry entry = version.entry();
         String time = TIME.format(Instant.ofEpochMilli(version.atMillis()));
@@ -70,7 +70,7 @@ record VersionRow(
                 entry.application(),
                 entry.type(),
                 entry.md5(),
-                withText ? entry.text() : null,
+                text,
                 entry.encryptedDataKey(),
                 version.address(),
                 version.user().isEmpty() ? null : version.user(),
@@ -87,7 +87,7 @@ record VersionRow(
 
     /** Writes a page of versions without their texts. */
     static Utf8Json page(Page<ConfigVersion> versions) {
-        return PageBody.write(versions, (version, body) -> body.rawValue(RecordJson.bytes(of(version, false))));
+        return PageBody.write(versions, (version, body) -> body.rawValue(RecordJson.bytes(of(version, null))));
     }
 
     /** Nacos's database pads the letter to ten characters. */

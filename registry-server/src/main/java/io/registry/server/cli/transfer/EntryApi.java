@@ -10,6 +10,7 @@ import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
+import io.registry.server.remote.StoredText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,23 +119,25 @@ record EntryApi(RemoteServer server) {
         }
         String md5 = Json.text(detail, "md5");
         String actual = ConfigOperator.md5(Json.required(detail, "content"));
-        if (!Json.text(detail, "encryptedDataKey").isEmpty() && !md5.equals(actual)) {
-            throw RemoteException.unusable(
-                    server.address() + " decrypts it with a plug-in; publish it again with a client that encrypts");
-        }
         return new Entry(
                 fields(detail),
                 md5.matches("[0-9a-f]{32}") ? md5 : actual,
                 detail.path("modifyTime").asLong(0));
     }
 
-    private static Map<String, String> fields(JsonNode row) {
+    private static Map<String, String> fields(JsonNode row) throws RemoteException {
         return fields(row, Json.text(row, "type"), Json.text(row, "desc"), Json.text(row, "configTags"));
     }
 
-    static Map<String, String> fields(JsonNode row, String type, String description, String tags) {
+    static Map<String, String> fields(JsonNode row, String type, String description, String tags)
+            throws RemoteException {
+        String text = StoredText.of(row);
+        if (text == null) {
+            throw RemoteException.unusable(
+                    "it is decrypted by a plug-in other than aes; publish it again with a client that encrypts");
+        }
         return Map.of(
-                "content", Json.text(row, "content"),
+                "content", text,
                 "type", type(type),
                 "appName", Json.text(row, "appName").strip(),
                 "desc", description.strip(),

@@ -5,6 +5,7 @@ import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.StoredText;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
@@ -40,8 +41,9 @@ record History(EntryApi source, EntryApi target) {
         long bytes = 0;
         for (Row row : rows) {
             JsonNode version = versions.size() < VERSIONS_MAX ? read(listed, row) : null;
-            bytes += version == null ? 0 : Json.text(version, "content").getBytes(StandardCharsets.UTF_8).length;
-            if (version == null || bytes > BYTES_MAX) {
+            String text = version == null ? null : StoredText.of(version);
+            bytes += text == null ? 0 : text.getBytes(StandardCharsets.UTF_8).length;
+            if (version == null || text == null || bytes > BYTES_MAX) {
                 pass.note(EntryApi.item(listed.key()) + " has only its newest " + versions.size() + " of " + rows.size()
                         + " versions");
                 break;

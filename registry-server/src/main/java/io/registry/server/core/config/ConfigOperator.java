@@ -42,6 +42,7 @@ public final class ConfigOperator {
     private final Limits limits;
     private final TextCheck textCheck;
     private final Drafts drafts;
+    private final Encryption encryption;
     private final HistoryOperator history;
     private final ImportedHistory imported;
 
@@ -70,6 +71,10 @@ public final class ConfigOperator {
                 @Nullable String description,
                 @Nullable List<String> tags) {
             this(text, type, encryptedDataKey, application, description, tags, "");
+        }
+
+        Draft withText(String otherText, String dataKey) {
+            return new Draft(otherText, type, dataKey, application, description, tags, message);
         }
     }
 
@@ -115,6 +120,7 @@ public final class ConfigOperator {
      *
      * @param ids supplies write ids that are unique in the cluster
      * @param complete whether this member has caught up with the Raft log
+     * @param cipherAes turns on the {@link Encryption}
      */
     public ConfigOperator(
             PersistentStore store,
@@ -123,13 +129,15 @@ public final class ConfigOperator {
             LongSupplier ids,
             BooleanSupplier complete,
             Limits limits,
-            TextCheck textCheck) {
+            TextCheck textCheck,
+            boolean cipherAes) {
         this.store = store;
         this.log = log;
         this.complete = complete;
         this.limits = limits;
         this.textCheck = textCheck;
         this.drafts = new Drafts(store, limits.textBytes());
+        this.encryption = new Encryption(cipherAes, limits.textBytes());
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits);
         this.imported = new ImportedHistory(store, log);
     }
@@ -142,6 +150,10 @@ public final class ConfigOperator {
     public <T> CompletionStage<T> offload(Draft draft, Supplier<CompletionStage<T>> publication) {
         String text = draft.text();
         return textCheck.offload(text == null ? 0 : text.length(), publication);
+    }
+
+    public Encryption encryption() {
+        return encryption;
     }
 
     public HistoryOperator history() {
@@ -214,9 +226,16 @@ public final class ConfigOperator {
         return all;
     }
 
+    /** Returns a client's MD5, or the entry's if the client has the present text in decrypted form. */
+    public String storedMd5(ConfigKey key, String md5) {
+        ConfigEntry entry = store.state().configuration().get(key);
+        return entry != null && encryption.md5(key, entry).equals(md5) ? entry.md5() : md5;
+    }
+
     public Copy compare(ConfigKey key, @Nullable String md5) {
         ConfigEntry entry = store.state().configuration().get(key);
-        if ((entry == null ? "" : entry.md5()).equals(md5)) {
+        if ((entry == null ? "" : entry.md5()).equals(md5)
+                || entry != null && encryption.md5(key, entry).equals(md5)) {
             return Copy.CURRENT;
         }
         boolean hasNone = md5 == null || md5.isEmpty();
@@ -264,7 +283,7 @@ public final class ConfigOperator {
         List<ImportedHistory.Version> past = versions.stream()
                 .map(version -> new ImportedHistory.Version(
                         version.change(),
-                        drafts.edit(version.content(), ""),
+                        pastEdit(key, version.content()),
                         UntrustedText.sanitize(version.user()),
                         UntrustedText.sanitize(version.address()),
                         version.atMillis()))
@@ -274,6 +293,11 @@ public final class ConfigOperator {
                 throw new RegistryException(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
             }
         });
+    }
+
+    /** A text with a key stays as it was, even if that does not decrypt it. */
+    private ConfigEdit pastEdit(ConfigKey key, Draft draft) {
+        return drafts.edit(draft.encryptedDataKey().isEmpty() ? encryption.encrypt(key, draft, null) : draft, "");
     }
 
     /** Writes without a version only if a member is too old, and not because this one has yet to learn of the level. */
@@ -311,15 +335,16 @@ public final class ConfigOperator {
     }
 
     /** Returns the entry that {@link #publish} would store in place of {@code before}. Writes nothing. */
-    public ConfigEntry preview(Origin origin, Draft draft, ConfigEntry before) {
-        return drafts.edit(draft, "").applyTo(before, history.stamp(origin));
+    public ConfigEntry preview(Origin origin, ConfigKey key, Draft draft, ConfigEntry before) {
+        return drafts.edit(encryption.encrypt(key, draft, before), "").applyTo(before, history.stamp(origin));
     }
 
     private ConfigEdit checked(ConfigKey key, Draft draft, String defaultApplication) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
-        ConfigEdit edit = drafts.edit(draft, defaultApplication);
-        if (draft.encryptedDataKey().isEmpty()) {
-            textCheck.check(key, edit.typeAfter(store.state().configuration().get(key)), edit.text());
+        ConfigEntry before = store.state().configuration().get(key);
+        ConfigEdit edit = drafts.edit(encryption.encrypt(key, draft, before), defaultApplication);
+        if (edit.encryptedDataKey().isEmpty()) {
+            textCheck.check(key, edit.typeAfter(before), edit.text());
         }
         return edit;
     }

@@ -120,7 +120,7 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return value;
     }
 
-    private static RegistryException invalid(String name, @Nullable String value, String rule) {
+    static RegistryException invalid(String name, @Nullable String value, String rule) {
         return new RegistryException(ErrorCode.INVALID_PARAMETER, name + ": " + value + " (expected: " + rule + ")");
     }
 

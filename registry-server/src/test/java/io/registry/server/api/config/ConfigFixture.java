@@ -36,7 +36,8 @@ final class ConfigFixture {
             () -> ++lastId,
             () -> complete.getAsBoolean(),
             new ConfigOperator.Limits(1_000, 3, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
-            ConfigOperator.TextCheck.NONE);
+            ConfigOperator.TextCheck.NONE,
+            false);
     final ConfigPolls polls = pollsWithRoom(ROOM);
 
     ConfigFixture() {

@@ -1,0 +1,121 @@
+package io.registry.server.core.config;
+
+import io.registry.server.core.config.ConfigOperator.Draft;
+import io.registry.server.core.persistent.ConfigEntry;
+import io.registry.server.core.persistent.ConfigKey;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does for entries named {@code cipher-aes-…} what a Nacos server does with its plug-in, if that is turned on. All other texts
+ * are stored and returned as sent. No error quotes a text or a key. Thread-safe.
+ */
+public final class Encryption {
+
+    private static final String PREFIX = "cipher-";
+    private static final int CHECKSUMS_MAX = 10_000;
+
+    private final boolean on;
+    private final int textBytesMax;
+
+    /** By the MD5 and the key of the ciphertext, so that a poll does not decrypt it. */
+    private final Map<String, String> plainMd5s = new ConcurrentHashMap<>();
+
+    Encryption(boolean on, int textBytesMax) {
+        this.on = on;
+        this.textBytesMax = textBytesMax;
+    }
+
+    /** Returns the plug-in that a name selects, or null. */
+    private static @Nullable String algorithm(ConfigKey key) {
+        return key.dataId().startsWith(PREFIX) ? key.dataId().split("-", 3)[1] : null;
+    }
+
+    private boolean covers(ConfigKey key) {
+        return on && "aes".equals(algorithm(key));
+    }
+
+    /** Returns null if the entry is not encrypted, or this server cannot decrypt it. */
+    public @Nullable String decrypt(ConfigKey key, ConfigEntry entry) {
+        CipherAes cipher = covers(key) ? CipherAes.of(entry.encryptedDataKey()) : null;
+        return cipher == null ? null : cipher.decrypt(entry.text());
+    }
+
+    /** Returns the decrypted text, or else the stored one. */
+    public String text(ConfigKey key, ConfigEntry entry) {
+        return Objects.requireNonNullElse(decrypt(key, entry), entry.text());
+    }
+
+    /** Returns the MD5 of {@link #text}. A client that reads over HTTP computes that one. */
+    String md5(ConfigKey key, ConfigEntry entry) {
+        if (!covers(key)) {
+            return entry.md5();
+        }
+        if (plainMd5s.size() > CHECKSUMS_MAX) {
+            plainMd5s.clear();
+        }
+        return plainMd5s.computeIfAbsent(
+                entry.md5() + entry.encryptedDataKey(), unused -> ConfigOperator.md5(text(key, entry)));
+    }
+
+    /** Encrypts a draft without a key, and checks one with a key. An unchanged text keeps its ciphertext, so no listener wakes. */
+    Draft encrypt(ConfigKey key, Draft draft, @Nullable ConfigEntry before) {
+        String text = draft.text();
+        if (!covers(key) || text == null || text.isBlank()) {
+            return draft;
+        }
+        if (!draft.encryptedDataKey().isEmpty()) {
+            checkDecrypts(text, draft.encryptedDataKey());
+            return draft;
+        }
+        long bytes = CipherAes.encryptedBytes(text.getBytes(StandardCharsets.UTF_8).length);
+        if (bytes > textBytesMax) {
+            throw Drafts.invalid("content", bytes + " bytes once encrypted", "at most " + textBytesMax);
+        }
+        if (before != null && text.equals(decrypt(key, before))) {
+            return draft.withText(before.text(), before.encryptedDataKey());
+        }
+        CipherAes cipher = CipherAes.withNewKey();
+        return draft.withText(cipher.encrypt(text), cipher.dataKey());
+    }
+
+    private static void checkDecrypts(String text, String dataKey) {
+        CipherAes cipher = CipherAes.of(dataKey);
+        if (cipher == null) {
+            throw Drafts.invalid(
+                    "encryptedDataKey", "malformed", "the Base64 of 32, 48 or 64 hexadecimal digits, or none");
+        }
+        if (cipher.decrypt(text) == null) {
+            throw Drafts.invalid(
+                    "content",
+                    "not encrypted with this encryptedDataKey",
+                    "its ciphertext, or plain text without a key");
+        }
+    }
+
+    /** Returns what to publish for a copy of an entry. Throws if the new name needs a conversion that this server cannot do. */
+    public Draft copy(ConfigKey source, ConfigEntry entry, ConfigKey target) {
+        Draft same = new Draft(
+                entry.text(),
+                entry.type(),
+                entry.encryptedDataKey(),
+                entry.application(),
+                entry.description(),
+                entry.tags());
+        boolean hasKey = !entry.encryptedDataKey().isEmpty();
+        if (Objects.equals(algorithm(source), algorithm(target)) || algorithm(source) != null && !hasKey) {
+            return same;
+        }
+        String plain = hasKey ? decrypt(source, entry) : entry.text();
+        if (plain == null || algorithm(target) != null && !covers(target)) {
+            throw Drafts.invalid(
+                    "copy of " + source.dataId(),
+                    target.dataId(),
+                    "a name with the same encryption; only cipher-aes- is converted, with registry.config.cipher-aes=true");
+        }
+        return same.withText(plain, "");
+    }
+}
