@@ -8,7 +8,7 @@ import {link} from '../route.js';
 import {t} from '../text.js';
 import {loaded} from '../ui.js';
 import {sideBySide} from './diff.js';
-import {audience, configPermission, entryKey, guard} from './editor.js';
+import {audience, configPermission, entryKey, fullName, guard, messageField} from './editor.js';
 
 /** @typedef {Details & {content: string, appName: string}} Text */
 
@@ -21,6 +21,9 @@ const DETAILS = /** @type {const} */ ([
 
 /** @param {Change} change */
 export const author = ({srcUser, srcIp}) => html`${srcUser ?? t('anonymous')}<small class="address">${srcIp}</small>`;
+
+/** @param {Change} [change] */
+export const reason = change => (change?.message ? html`<div class="change-message">${change.message}</div>` : nothing);
 
 /** Reads the text that a change holds. @param {Key} key @param {string} nid @returns {Result<Text>} */
 export function heldText(key, nid) {
@@ -49,7 +52,8 @@ export function comparison(before, after, beforeLabel, afterLabel) {
 export function rollBack(key, nid, present) {
   propose({
     title: t(present ? 'rollBack' : 'restoreEntry'),
-    subject: key.dataId,
+    subject: fullName(key),
+    fields: [messageField()],
     need: configPermission('operate', key),
     guard: guard(key, present),
     ready: () => Boolean(heldText(key, nid).data),
@@ -61,10 +65,10 @@ export function rollBack(key, nid, present) {
       ),
       audience(key),
     ],
-    calls: () => ({
+    calls: ({message}) => ({
       method: 'POST',
       path: 'admin/cs/history/rollback',
-      params: {...entryKey(key), nid, casMd5: present?.md5 ?? null},
+      params: {...entryKey(key), nid, casMd5: present?.md5 ?? null, message},
     }),
     done: () => location.assign(link('entry', entryKey(key))),
   });

@@ -7,6 +7,7 @@ import {language, t} from '../text.js';
 import {button, icon} from '../ui.js';
 import {END_NAMES, LineEnds} from './line-ends.js';
 import {drawOnlyRowsInView} from './long-lines.js';
+import {findSecrets, isRevealed, masked, revealButton} from './secrets.js';
 
 const ROOT = 'console/lib/ace-builds';
 const BOM = /^\uFEFF+/;
@@ -89,6 +90,25 @@ function sharedEditor() {
 /** @param {string[]} lines */
 const hasLongLine = lines => lines.some(line => line.length > COLOURED_LINE_MAX);
 
+/** Returns lines in the editor's colours. @param {string[]} lines @param {string} format @returns {Promise<unknown[]>} */
+export async function coloured(lines, format) {
+  if (hasLongLine(lines)) return lines;
+  const {Mode} = await new Promise(loaded => ace.config.loadModule(`ace/mode/${format}`, loaded));
+  /** @type {Ace.Tokenizer} */
+  const tokenizer = new Mode().getTokenizer();
+  /** @type {string | string[]} */
+  let state = 'start';
+  return lines.map(line => {
+    const text = line.replace(/[\r\n]+$/, '');
+    const read = tokenizer.getLineTokens(text, state);
+    state = read.state;
+    const spans = read.tokens.map(
+      ({type, value}) => html`<span class=${type.replace(/^|\./g, ' ace_')}>${value}</span>`,
+    );
+    return [spans, line.slice(text.length)];
+  });
+}
+
 /** A text with its cursor and undo history. */
 export class Code {
   #session;
@@ -101,6 +121,10 @@ export class Code {
   #pending = false;
   /** @type {{verdict: Verdict, marker: number} | undefined} */
   #marked;
+  /** Found again after each change. @type {ReturnType<typeof findSecrets> | undefined} */
+  #found;
+  /** Unknown after a change, which may move the masks of other lines. @type {boolean | undefined} */
+  #drawnMasked;
 
   /** @param {string} text @param {(text: string) => void} changed */
   constructor(text, changed) {
@@ -118,6 +142,8 @@ export class Code {
       wrap: this.#plain || matchMedia('(width < 40rem)').matches,
       indentedSoftWrap: false,
     });
+    const tokensOf = this.#session.getTokens.bind(this.#session);
+    this.#session.getTokens = row => this.#masked(row, tokensOf(row));
     this.#session.on('change', delta => {
       this.#ends.track(delta, row => this.#session.getLine(row));
       if (!this.#plain && hasLongLine([...delta.lines, this.#session.getLine(delta.start.row)])) {
@@ -135,8 +161,24 @@ export class Code {
     return this.#session.getDocument().getAllLines();
   }
 
+  #secrets() {
+    return (this.#found ??= findSecrets(this.#lines().join('\n')));
+  }
+
+  /** Ace draws tokens, and edits its lines. A dot has the width of its character. @param {number} row @param {Ace.Token[]} tokens */
+  #masked(row, tokens) {
+    const ranges = !isRevealed() && this.#secrets().get(row);
+    if (!ranges) return tokens;
+    const dot = (char = '') => (this.#session.isFullWidth(char.charCodeAt(0)) ? '＊' : '•');
+    const line = masked(this.#session.getLine(row), ranges, secret => secret.replace(/[^\t]/g, dot));
+    let at = 0;
+    return tokens.map(token => ({...token, value: line.slice(at, (at += token.value.length))}));
+  }
+
   #report() {
     this.#pending = false;
+    this.#found = undefined;
+    this.#drawnMasked = undefined;
     const body = this.#ends.join(this.#lines());
     // A pasted text may bring its own mark.
     this.#changed(this.#keepsBom && !BOM.test(body) ? this.#bom + body : body);
@@ -162,12 +204,15 @@ export class Code {
     this.#marked = {verdict, marker: this.#session.addMarker(new ace.Range(row, 0, row, 1), 'malformed', 'fullLine')};
   }
 
-  /** @param {string} format @param {Verdict | undefined} error */
-  view(format, error) {
+  /** @param {string} format @param {Verdict | undefined} error @param {boolean} readOnly */
+  view(format, error, readOnly) {
     const editor = sharedEditor();
     const session = this.#session;
     editor.setSession(session);
     session.setMode(`ace/mode/${this.#plain ? 'text' : format}`);
+    editor.setReadOnly(readOnly);
+    if (this.#drawnMasked !== !isRevealed()) editor.renderer.updateText();
+    this.#drawnMasked = !isRevealed();
     this.#mark(error);
     const {row, column} = editor.getCursorPosition();
     const setBom = (on = false) => {
@@ -183,6 +228,7 @@ export class Code {
         <span class="keys">${t('editorKeys')}</span>
         ${this.#bom ? toggle(t('byteOrderMark'), this.#keepsBom, setBom) : nothing}
         ${toggle(t('wrapLines'), session.getUseWrapMode(), on => session.setOption('wrap', on))}
+        ${this.#secrets().size ? revealButton() : nothing}
         ${button([icon('search'), t('findAndReplace')], () => editor.execCommand('replace'))}
       </div>
     </div>`;

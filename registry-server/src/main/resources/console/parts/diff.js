@@ -4,6 +4,7 @@ import {language, t} from '../text.js';
 import {button} from '../ui.js';
 import {align} from './align.js';
 import {END_NAMES, linesOf} from './line-ends.js';
+import {isRevealed, maskedLines, revealButton} from './secrets.js';
 
 const CONTEXT = 3;
 /** Shown at first, and with each click for more. */
@@ -15,7 +16,7 @@ const CHANGED_CHARS_MAX = 2_000;
 const WORD = /\r\n|\w+| +|[^]/gu;
 const UNSEEN = /\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string}} Sides */
+/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean}} Sides */
 /** @typedef {{text: string, changed: boolean}} Piece */
 
 /**
@@ -25,7 +26,7 @@ const UNSEEN = /\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 export function sideBySide(before, after, labels) {
   return before === after
     ? html`<p>${t('unchanged')}</p>`
-    : html`<text-diff .sides=${{before, after, ...labels, language}}></text-diff>`;
+    : html`<text-diff .sides=${{before, after, ...labels, language, revealed: isRevealed()}}></text-diff>`;
 }
 
 class TextDiff extends HTMLElement {
@@ -45,6 +46,7 @@ customElements.define('text-diff', TextDiff);
 /** @param {Sides} sides @param {HTMLElement} host */
 function show({before, after, beforeLabel, afterLabel}, host) {
   const [a, b] = [linesOf(before), linesOf(after)];
+  const [left, right] = [maskedLines(before), maskedLines(after)];
   const pairs = align(a, b);
   const changes = pairs.filter(([i, j]) => a[i] !== b[j]);
   const [removed, added] = [changes.filter(([i]) => i >= 0).length, changes.filter(([, j]) => j >= 0).length];
@@ -74,32 +76,33 @@ function show({before, after, beforeLabel, afterLabel}, host) {
       at = Math.max(from + 1, next < 0 ? pairs.length : next);
       rows.push(
         at === from + 1
-          ? row(pair, a[pair[0]], b[pair[1]])
+          ? row(pair, a[pair[0]] === b[pair[1]], left.lines[pair[0]], right.lines[pair[1]])
           : more(t('equalLines', at - from), () => open.fill(1, from, from + ROWS)),
       );
     }
     if (at < pairs.length) rows.push(more(t('moreLines', pairs.length - at), () => {}));
     render(
       html`<div tabindex="0" role="group" aria-label=${t('comparison', beforeLabel, afterLabel)}>
-        <div class="sides">
-          <p>${beforeLabel} ${removed ? html`<b class="bad">−${removed}</b>` : nothing}</p>
-          <p>${afterLabel} ${added ? html`<b class="good">+${added}</b>` : nothing}</p>
+          <div class="sides">
+            <p>${beforeLabel} ${removed ? html`<b class="bad">−${removed}</b>` : nothing}</p>
+            <p>${afterLabel} ${added ? html`<b class="good">+${added}</b>` : nothing}</p>
+          </div>
+          ${rows}
         </div>
-        ${rows}
-      </div>`,
+        ${left.hasSecrets || right.hasSecrets ? revealButton() : nothing}`,
       host,
     );
   }
   draw();
 }
 
-/** @param {[number, number]} pair @param {string} [left] @param {string} [right] */
-function row([i, j], left, right) {
-  if (left === right) {
-    const text = clipped({text: withoutEnd(left), changed: false});
+/** @param {[number, number]} pair @param {boolean} same Masked lines may only look so. @param {string} [left] @param {string} [right] */
+function row([i, j], same, left, right) {
+  if (same) {
+    const [old, fresh] = [left, right].map(line => clipped({text: withoutEnd(line), changed: false}));
     return html`<div class="same">
-      <span><i>${i + 1}</i><code>${text}</code></span
-      ><span><i>${j + 1}</i><code>${text}</code></span>
+      <span><i>${i + 1}</i><code>${old}</code></span
+      ><span><i>${j + 1}</i><code>${fresh}</code></span>
     </div>`;
   }
   const [old, fresh] = differences(left, right);

@@ -2,6 +2,7 @@
 // They may hold secrets, so they never go into the browser's storage.
 /** @import {Entry, Key} from '../types/entry.js' */
 import {session} from '../session.js';
+import {dataKeyOf} from './editor.js';
 
 /**
  * @typedef {{content: string, type: string, desc: string, configTags: string, appName: string,
@@ -18,8 +19,8 @@ const idOf = ({namespaceId, groupName, dataId}) => JSON.stringify([namespaceId, 
 
 /** @param {Partial<Values> | null} entry @returns {Values} */
 function valuesOf(entry) {
-  const {content = '', type = '', desc = '', configTags = '', appName = '', encryptedDataKey = ''} = entry ?? {};
-  return {content, type, desc, configTags, appName, encryptedDataKey};
+  const {content = '', type = '', desc = '', configTags = '', appName = ''} = entry ?? {};
+  return {content, type, desc, configTags, appName, encryptedDataKey: dataKeyOf(entry ?? {})};
 }
 
 /** Returns values as the server would store them. @param {Values} values @returns {Values} */
@@ -70,7 +71,7 @@ export function merged({base, values}, theirs) {
   if (!theirs) return values;
   const mine = edits(values, base);
   // Only its own key decrypts a text.
-  const {encryptedDataKey} = 'content' in mine ? values : theirs;
+  const {encryptedDataKey} = 'content' in mine ? values : valuesOf(theirs);
   return {...valuesOf(theirs), ...mine, encryptedDataKey};
 }
 

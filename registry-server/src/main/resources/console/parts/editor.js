@@ -35,6 +35,23 @@ export function chosenEntry() {
 /** @param {Key} key */
 export const place = ({namespaceId, groupName}) => `${namespaceName(namespaceId)} / ${groupName}`;
 
+/** Names an entry in a dialog, which covers the heading. @param {Key} key */
+export const fullName = key => `${place(key)} / ${key.dataId}`;
+
+/** The reason for a change, which its version keeps. */
+export const messageField = () => ({
+  name: 'message',
+  label: t('changeMessage'),
+  placeholder: t('changeMessageHint'),
+  optional: true,
+});
+
+/** The key to send with an entry's text. A decrypted one goes without, and is encrypted again. @param {Partial<Entry>} entry */
+export const dataKeyOf = ({decrypted, encryptedDataKey = ''}) => (decrypted ? '' : encryptedDataKey);
+
+/** An edit would ruin such a text. @param {Partial<Entry>} entry */
+export const isCiphertext = entry => Boolean(dataKeyOf(entry));
+
 /** The breadcrumbs up to the list, or up to an entry. @param {Key} [key] @returns {[string, string][]} */
 export function trailTo(key) {
   /** @type {[string, string]} */
@@ -76,8 +93,8 @@ export const publish = (key, params) => ({method: 'POST', path: PATH, params: {.
 
 /** Writes an entry as it was. @param {Entry} entry @param {string} casMd5 */
 export function republish(entry, casMd5) {
-  const {type, appName, encryptedDataKey, content, desc = null, configTags = null} = entry;
-  return publish(entry, {type, appName, encryptedDataKey, content, desc, configTags, casMd5});
+  const {type, appName, content, desc = null, configTags = null} = entry;
+  return publish(entry, {type, appName, encryptedDataKey: dataKeyOf(entry), content, desc, configTags, casMd5});
 }
 
 /** All that a write replaces. @param {Entry | null} [entry] */

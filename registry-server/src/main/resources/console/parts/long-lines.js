@@ -24,7 +24,9 @@ export function drawOnlyRowsInView(editor) {
     const to = from + Math.ceil(renderer.layerConfig.height / renderer.lineHeight) + 2 * MARGIN_ROWS;
     const start = breaks[from - 1] ?? 0;
     const shown = breaks.slice(from, to).map(offset => offset - start);
-    layer.$renderWrappedLine(parent, [{type: 'text', value: session.getLine(line).slice(start, breaks[to])}], shown);
+    // The tokens hold the masks of secrets.
+    const text = session.getTokens(line).reduce((all, token) => all + token.value, '');
+    layer.$renderWrappedLine(parent, [{type: 'text', value: text.slice(start, breaks[to])}], shown);
     parent.querySelector('div')?.style.setProperty('margin-top', `${from * renderer.lineHeight}px`);
   };
 

@@ -1,6 +1,6 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
-import {author, rollBack} from '../parts/changes.js';
+import {author, reason, rollBack} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
@@ -23,7 +23,7 @@ export function view() {
             [
               {title: t('dataId'), cell: row => html`<a href=${link('versions', entryKey(row))}>${row.dataId}</a>`},
               {title: t('group'), cell: row => row.groupName},
-              {title: t('deletedAt'), cell: row => ago(row.modifyTime)},
+              {title: t('deletedAt'), cell: row => html`${ago(row.modifyTime)}${reason(row)}`},
               {title: t('by'), cell: author},
               {
                 title: t('actions'),

@@ -27,7 +27,10 @@ import {
   chosenEntry,
   configPermission,
   followEntry,
+  fullName,
   guard,
+  isCiphertext,
+  messageField,
   place,
   publish,
   readEntry,
@@ -111,9 +114,8 @@ export function view() {
       )}
       ${otherEditors(key).map(user => notice('warn', t('editsOfUser', user)))}
       ${key.dataId && !mayChange(key) ? notice('warn', t('readOnlyEntry', configPermission('operate', key))) : nothing}
-      ${differs() ? conflict(work, theirs ?? null) : nothing}
-      ${isEncrypted(draft) ? notice('warn', t('encryptedEntry')) : nothing} ${details(work, !key.dataId)}
-      ${work.code.view(format(draft), error)} ${verdict(work, error)}
+      ${differs() ? conflict(work, theirs ?? null) : nothing} ${encryption(draft)} ${details(work, !key.dataId)}
+      ${work.code.view(format(draft), error, isCiphertext(draft.values))} ${verdict(work, error)}
     </div>`,
   );
 }
@@ -160,11 +162,14 @@ function workOn(draft) {
 const filled = ({key, values}) => ({...tidy(values), type: values.type || typeByExtension(key.dataId)});
 
 /** @param {Draft} draft */
-const isEncrypted = ({key, values}) => Boolean(values.encryptedDataKey) || key.dataId.startsWith('cipher-');
+function encryption({key, base, values}) {
+  if (isCiphertext(values)) return notice('warn', t('encryptedEntry'));
+  return key.dataId.startsWith('cipher-') && !base?.decrypted ? notice('warn', t('cipherName')) : nothing;
+}
 
 /** @param {Draft} draft */
 function format(draft) {
-  return isEncrypted(draft) ? 'text' : formatOf(draft.values.type, draft.key.dataId);
+  return isCiphertext(draft.values) ? 'text' : formatOf(draft.values.type, draft.key.dataId);
 }
 
 /** @param {Work} work */
@@ -357,7 +362,8 @@ function confirmSave(draft, malformed) {
   const changes = Object.entries(edits(values, base)).map(([name, value]) => [name, value || null]);
   propose({
     title: t('save'),
-    subject: key.dataId,
+    subject: fullName(key),
+    fields: [messageField()],
     need: configPermission('operate', key),
     guard: guard(key, base),
     effect: () => [
@@ -365,7 +371,8 @@ function confirmSave(draft, malformed) {
       malformed ? notice('warn', t('savingMalformed')) : nothing,
       audience(key),
     ],
-    calls: () => publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT}),
+    calls: ({message}) =>
+      publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT, message}),
     undo: base ? () => undoSave(base, content) : undefined,
     // The user may have typed on while the answer was on its way.
     done: () => matches(filled(draft), values) && leave(draft, link('entry', key)),

@@ -12,14 +12,18 @@ import {
   entryKey,
   entryTabs,
   followEntry,
+  fullName,
   guard,
+  messageField,
   place,
   republish,
   trailTo,
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
+import {formatOf} from '../parts/formats.js';
 import {linesOf} from '../parts/line-ends.js';
-import {link, listing} from '../route.js';
+import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
+import {link, listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
 import {
   addressLink,
@@ -41,6 +45,9 @@ import {
 /** A browser lays out all of a text, but the editor only what is in view. */
 const SHOWN_CHARS_MAX = 50_000;
 const SHOWN_LINES_MAX = 1_000;
+
+/** @type {WeakMap<Entry, {revealed: boolean, lines: unknown[], rest: number, hasSecrets: boolean}>} */
+const drawn = new WeakMap();
 
 export function view() {
   const key = chosenEntry();
@@ -78,7 +85,7 @@ export function view() {
 /** @param {Entry} entry @param {Result<Responses['admin/cs/config/listeners']>} listeners */
 function facts(entry, {data}) {
   const change = watch('admin/cs/history/list', {...entryKey(entry), pageSize: 1}).data?.pageItems[0];
-  const by = change?.modifyTime === entry.modifyTime && change.srcUser;
+  const {srcUser: by, message} = change?.modifyTime === entry.modifyTime ? change : {};
   const total = data?.listeners.totalCount ?? 0;
   /** @param {string} name @param {unknown} value */
   const fact = (name, value, kind = '') =>
@@ -91,23 +98,51 @@ function facts(entry, {data}) {
   return html`<dl class="card entry-facts">
     ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}</div>`)}
     ${fact(t('modified'), html`${ago(entry.modifyTime)}${by ? ` · ${by}` : ''}`)} ${fact(t('type'), entry.type)}
-    ${fact(t('application'), entry.appName)}
+    ${fact(t('application'), entry.appName)} ${fact(t('encryption'), encryption(entry))}
     ${fact(
       t('tags'),
       entry.configTags?.split(',').map(tag => html`<span class="tag">${tag}</span>`),
     )}
-    ${fact(t('description'), entry.desc, 'about')}
+    ${fact(t('changeMessage'), message)} ${fact(t('description'), entry.desc, 'about')}
   </dl>`;
 }
 
 /** @param {Entry} entry */
-function text({content}) {
-  const lines = linesOf(content.slice(0, SHOWN_CHARS_MAX)).slice(0, SHOWN_LINES_MAX);
-  const rest = content.length - lines.join('').length;
-  return card(t('text'), [
-    html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
-    rest > 0 ? html`<small><a href=${link('edit', chosenEntry())}>${t('restInEditor', rest)}</a></small>` : nothing,
-  ]);
+function encryption({dataId, encryptedDataKey, decrypted}) {
+  if (encryptedDataKey) return t(decrypted ? 'encryption.server' : 'encryption.client');
+  return dataId.startsWith('cipher-') && badge('warn', t('encryption.none'));
+}
+
+/** The colours follow once the editor has loaded. @param {Entry} entry */
+function linesToDraw(entry) {
+  const known = drawn.get(entry);
+  if (known?.revealed === isRevealed()) return known;
+  const {lines: all, hasSecrets} = maskedLines(entry.content);
+  const whole = all.join('');
+  const lines = linesOf(whole.slice(0, SHOWN_CHARS_MAX)).slice(0, SHOWN_LINES_MAX);
+  const plain = {revealed: isRevealed(), lines, rest: whole.length - lines.join('').length, hasSecrets};
+  drawn.set(entry, plain);
+  const format = formatOf(entry.type, entry.dataId);
+  if (format !== 'text') {
+    void import('../parts/code.js').then(async ({coloured}) => {
+      Object.assign(plain, {lines: await coloured(lines, format)});
+      redraw();
+    });
+  }
+  return plain;
+}
+
+/** @param {Entry} entry */
+function text(entry) {
+  const {lines, rest, hasSecrets} = linesToDraw(entry);
+  return card(
+    t('text'),
+    [
+      html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
+      rest > 0 ? html`<small><a href=${link('edit', chosenEntry())}>${t('restInEditor', rest)}</a></small>` : nothing,
+    ],
+    hasSecrets ? revealButton() : undefined,
+  );
 }
 
 /** @param {Key} key @param {string} need */
@@ -148,12 +183,17 @@ function listeners(key, need) {
 function remove(entry) {
   propose({
     title: t('entries.delete'),
-    subject: entry.dataId,
+    subject: fullName(entry),
+    fields: [messageField()],
     need: configPermission('operate', entry),
     dangerous: true,
     guard: guard(entry, entry),
     effect: () => [html`<p>${t('removeEntryEffect')}</p>`, audience(entry)],
-    calls: () => ({method: 'DELETE', path: 'admin/cs/config', params: {...entryKey(entry), casMd5: entry.md5}}),
+    calls: ({message}) => ({
+      method: 'DELETE',
+      path: 'admin/cs/config',
+      params: {...entryKey(entry), casMd5: entry.md5, message},
+    }),
     undo: () => republish(entry, ABSENT),
   });
 }

@@ -2,14 +2,16 @@
 /** @import {Result} from '../types.js' */
 /** @import {Change, Entry, Key} from '../types/entry.js' */
 /** @import {Text} from '../parts/changes.js' */
+import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
-import {author, comparison, heldText, rollBack} from '../parts/changes.js';
-import {chosenEntry, configPermission, entryTabs, followEntry, place, trailTo} from '../parts/editor.js';
+import {author, comparison, heldText, reason, rollBack} from '../parts/changes.js';
+import {chosenEntry, configPermission, entryTabs, followEntry, fullName, place, trailTo} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {here, redraw, route} from '../route.js';
+import {session} from '../session.js';
 import {t, time} from '../text.js';
-import {ago, badge, button, card, heading, loaded, pager, table} from '../ui.js';
+import {ago, badge, button, card, heading, loaded, notice, pager, table} from '../ui.js';
 
 /** The most that the server lists at once. */
 const LISTED_MAX = 10_000;
@@ -27,10 +29,29 @@ export function view() {
   const {entry, listeners} = followEntry(key);
   const changes = once('admin/cs/history/list', {...key, pageSize: LISTED_MAX}, {version: listeners.data?.entryId});
   return [
-    heading(key.dataId || t('versions'), place(key), nothing, trailTo()),
+    heading(
+      key.dataId || t('versions'),
+      place(key),
+      key.dataId && (!session.user || session.user.globalAdmin)
+        ? button(t('purge'), () => purge(key, Boolean(entry.data)))
+        : nothing,
+      trailTo(),
+    ),
     entryTabs(key),
     loaded(entry, present => loaded(changes, page => listed(key, versionsOf(page.pageItems), present), need), need),
   ];
+}
+
+/** @param {Key} key @param {boolean} exists */
+function purge(key, exists) {
+  propose({
+    title: t('purge'),
+    subject: fullName(key),
+    need: t('administrator'),
+    dangerous: true,
+    effect: () => [html`<p>${t('purgeEffect')}</p>`, notice('warn', t(exists ? 'purgeKeepsText' : 'purgeEndsRestore'))],
+    calls: () => ({method: 'DELETE', path: 'admin/cs/history', params: key}),
+  });
 }
 
 /** @param {Change[]} changes The newest first. */
@@ -105,8 +126,9 @@ function listed(key, versions, present) {
           },
           {
             title: t('event'),
-            cell: ({kind, current}) =>
-              html`${t(`version.${kind}`)} ${current && present ? badge('good', t('currentVersion')) : nothing}`,
+            cell: ({kind, current, change}) =>
+              html`${t(`version.${kind}`)}
+              ${current && present ? badge('good', t('currentVersion')) : nothing}${reason(change)}`,
           },
           {title: t('by'), cell: ({change}) => change && author(change)},
           {title: t('side.from'), cell: row => radio(row, 'from', from)},

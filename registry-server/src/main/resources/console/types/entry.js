@@ -5,10 +5,10 @@
  * @typedef {{namespaceId: string, groupName: string, dataId: string}} Key
  * @typedef {{type: string, desc?: string, configTags?: string}} Details
  * @typedef {Key & Details & {md5: string, appName: string, id: string, encryptedDataKey: string, modifyTime: number,
- *   content: string}} Entry
+ *   content: string, decrypted?: true}} Entry
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
- *   srcUser: string | null, srcIp: string, modifyTime: number}} Change It holds the first text of an entry, or the text
- *   that it has replaced.
+ *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
+ *   entry, or the text that it has replaced.
  * @typedef {{valid: boolean, line: number, column: number, message: string}} Verdict
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
  *   currentMd5?: string}} RewindStep

@@ -41,7 +41,8 @@ export default {
   editsOfUser: 'This tab keeps unsaved edits by {0}. Log in as {0} to continue with them.',
   readOnlyEntry: 'You can read this entry, but not save it. That needs {0}.',
   continueEditing: 'Continue editing',
-  encryptedEntry: 'A client may have encrypted this text. It is stored as you enter it, without a check.',
+  encryptedEntry:
+    'This server cannot decrypt the text, so it is read-only here. Publish a new one with a client that encrypts.',
   cursorAt: 'Line {0}, column {1}',
   editorKeys: 'Esc leaves the text · Ctrl+S saves',
   noColours: 'No colours: a line is very long',
@@ -93,12 +94,29 @@ export default {
   currentVersion: 'Current',
   'side.from': 'Left',
   'side.to': 'Right',
+  changeMessage: 'Message',
+  changeMessageHint: 'Why this change? Optional',
   showChange: 'Show change',
   rollBack: 'Roll back',
   restoreEntry: 'Restore',
   deletedLead: 'Deleted entries can be restored while their versions are kept.',
   deletedAt: 'Deleted',
   noDeleted: 'No deleted entry is kept in this namespace.',
+
+  // Secrets
+  showSecrets: 'Show secrets',
+  hideSecrets: 'Hide secrets',
+  encryption: 'Encryption',
+  'encryption.server': 'AES, shown decrypted',
+  'encryption.client': 'By a client, shown as stored',
+  'encryption.none': 'None: stored as plain text',
+  cipherName:
+    'The server encrypts only entries named cipher-aes-…, and only with registry.config.cipher-aes=true. Otherwise it stores this text as you enter it.',
+  purge: 'Purge versions',
+  purgeEffect:
+    'All versions of this entry are erased for good. Each running member removes them from its data directory within a minute. Earlier backups and exports still hold them.',
+  purgeKeepsText: 'The present text stays. If it holds the secret, change it first.',
+  purgeEndsRestore: 'This entry can then no longer be restored.',
 
   // Point in time
   rewindLead: 'Take all entries of this namespace back to a point in time, in one step.',

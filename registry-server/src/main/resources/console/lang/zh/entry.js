@@ -40,7 +40,7 @@ export default {
   editsOfUser: '此标签页暂存着 {0} 尚未保存的修改。以 {0} 登录即可继续编辑。',
   readOnlyEntry: '你可以查看此配置，但不能保存。保存需要：{0}。',
   continueEditing: '继续编辑',
-  encryptedEntry: '此内容可能已由客户端加密。它将按原样保存，不做语法检查。',
+  encryptedEntry: '服务器无法解密此内容，因此在此处只读。请使用带加密插件的客户端发布新内容。',
   cursorAt: '第 {0} 行，第 {1} 列',
   editorKeys: 'Esc 离开编辑区 · Ctrl+S 保存',
   noColours: '存在超长行，已关闭语法着色',
@@ -90,12 +90,28 @@ export default {
   currentVersion: '当前',
   'side.from': '左侧',
   'side.to': '右侧',
+  changeMessage: '变更说明',
+  changeMessageHint: '为什么做此变更？可选',
   showChange: '查看变更',
   rollBack: '回滚',
   restoreEntry: '恢复',
   deletedLead: '在历史版本的保留期内，可以恢复已删除的配置。',
   deletedAt: '删除时间',
   noDeleted: '此命名空间中没有可恢复的已删除配置。',
+
+  // Secrets
+  showSecrets: '显示敏感值',
+  hideSecrets: '隐藏敏感值',
+  encryption: '加密',
+  'encryption.server': 'AES，已解密显示',
+  'encryption.client': '由客户端加密，显示为密文',
+  'encryption.none': '未加密：以明文存储',
+  cipherName: '服务器仅在设置 registry.config.cipher-aes=true 时加密名为 cipher-aes-… 的配置，否则按明文保存。',
+  purge: '清除历史版本',
+  purgeEffect:
+    '此配置的全部历史版本将被永久清除。运行中的各节点会在一分钟内将其从数据目录中删除。此前的备份和导出文件中仍保留这些内容。',
+  purgeKeepsText: '当前内容会保留。若其中仍含有敏感值，请先修改。',
+  purgeEndsRestore: '此后将无法再恢复该配置。',
 
   // Point in time
   rewindLead: '将此命名空间的全部配置一次性回退到某个时间点。',

@@ -14,6 +14,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,8 @@ class EditorIT extends BrowserSuite {
 
     @BeforeAll
     void start() {
-        server = closedAfterAll(TestServer.start("--registry.access.mode=required"));
+        server = closedAfterAll(
+                TestServer.start("--registry.access.mode=required", "--registry.config.cipher-aes=true"));
         api = AdminApi.of(server);
         entries = new Entries(api);
         api.call("POST", "auth/user?username=" + USER + "&password=" + USER);
@@ -246,6 +248,88 @@ class EditorIT extends BrowserSuite {
         assertThat(List.of(
                         stored("free.json", "type"), stored("free.json", "content"), stored("taken.json", "content")))
                 .containsExactly("json", "{,", "{}");
+    }
+
+    @Test
+    void secretsAreMaskedUntilAskedForAndAnEncryptedEntryStaysEncrypted() {
+        String name = "cipher-aes-db.yaml";
+        Locator body = page.locator("body");
+        edit(name, "password: hunter2\nname: 订单");
+        assertThat(page.locator(".ace_text-layer")).containsText("password: •••••••");
+        type("Control+End", "库");
+        tab.click("Save");
+        assertThat(page.locator("dialog h2")).hasText("Save staging / DEFAULT_GROUP / " + name);
+        assertThat(body).not().containsText("hunter2");
+        page.getByLabel("Message").fill("<b>Renamed</b>");
+        confirm(name);
+        assertThat(page.locator(".entry-text .ace_tag").first()).hasText("password");
+        assertThat(body).not().containsText("hunter2");
+        tab.click("Show secrets").sees("password: hunter2").click("Edit");
+
+        focusText(name);
+        press("Control+Home");
+        type("End", "3");
+        save(name);
+        assertThat(stored(name, "content")).isEqualTo("password: hunter23\nname: 订单库");
+        assertThat(api.get("client/cs/config?" + key(name)).path("content").asString())
+                .matches("[0-9a-f]+");
+
+        tab.click("Versions").sees("<b>Renamed</b>");
+        assertThat(page.locator("text-diff ins")).containsText("password: ••••••••");
+        assertThat(body).not().containsText(Pattern.compile("hunter2|Purge"));
+        tab.click("Show secrets").sees("hunter23");
+    }
+
+    /** The samples mark what must be hidden. */
+    @Test
+    void secretsAreFoundInEachFormat() throws IOException {
+        String samples = Files.readString(Path.of("src/test/resources/config/masked.txt"));
+        tab.go("deleted?namespaceId=" + NAMESPACE);
+        for (String sample : (samples + "====" + samples.replace("\n", "\r\n")).split("====", -1)) {
+            assertThat(page.evaluate(
+                            "async text => (await import('./console/parts/secrets.js')).maskedLines(text).lines.join('')",
+                            sample.replaceAll("[«»]", "")))
+                    .isEqualTo(sample.replaceAll("«.*?»", "••••••••"));
+        }
+    }
+
+    @Test
+    void aTextThatOnlyAClientCanDecryptIsReadOnly() {
+        entries.publish(NAMESPACE, GROUP + "/cipher-sm4-a", "opaque", "&encryptedDataKey=k");
+        tab.go(link("edit", "cipher-sm4-a")).sees("This server cannot decrypt the text");
+        focusText("cipher-sm4-a");
+        press("x", "Delete");
+        page.getByLabel("Description").fill("kept");
+        save("cipher-sm4-a");
+
+        assertThat(List.of("content", "encryptedDataKey", "desc"))
+                .map(field -> stored("cipher-sm4-a", field))
+                .containsExactly("opaque", "k", "kept");
+    }
+
+    @Test
+    @Tag("long")
+    void anAdministratorFindsALeakWithoutSeeingItAndPurgesIt() throws IOException {
+        store("leak", "x".repeat(50_000) + " token=hunter4");
+        try (Tab admin =
+                chromium.open(server, "en", "configuration?namespaceId=" + NAMESPACE + "&text=hunter4")) {
+            Locator body = admin.page().locator("body");
+            admin.logIn("nacos", Administrator.PASSWORD).seesRow("leak", GROUP);
+            assertThat(body).not().containsText("token=");
+            admin.go(link("edit", "leak")).page().locator(".ace_text-input").press("Control+End");
+            admin.sees("•••");
+            assertThat(body).not().containsText("hunter4");
+
+            admin.go(link("entry", "leak")).click("Delete").sees("staging / DEFAULT_GROUP / leak");
+            admin.page().getByLabel("Message").fill("It has leaked");
+            admin.confirm().sees("This entry does not exist.");
+            admin.go("deleted?namespaceId=" + NAMESPACE).seesRow("leak", "It has leaked");
+            admin.go(link("versions", "leak"))
+                    .sees("Versions: 2")
+                    .click("Purge versions")
+                    .checkAccessibility("purge");
+            admin.confirm().sees("No change of this entry is recorded.");
+        }
     }
 
     @Test
