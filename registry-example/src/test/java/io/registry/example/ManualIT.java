@@ -20,8 +20,10 @@ class ManualIT {
 
     /** The mode {@code report} answers like {@code open}, and the guide to access control needs it. */
     @RegisterExtension
-    static final RegistryExtension SERVER =
-            RegistryExtension.create("--registry.access.mode=report", "--registry.access.admin-password=PASSWORD");
+    static final RegistryExtension SERVER = RegistryExtension.create(
+            "--registry.access.mode=report",
+            "--registry.access.admin-password=PASSWORD",
+            "--registry.config.cipher-aes=true");
 
     /** The pages share the server. The guide to access control comes first, while the access report is empty. */
     @ParameterizedTest
@@ -35,7 +37,8 @@ class ManualIT {
                 "docs/configuration.md",
                 "docs/nacos-clients.md",
                 "docs/spring-boot.md",
-                "docs/operations.md"
+                "docs/operations.md",
+                "docs/secrets.md"
             })
     void theExamplesPrintWhatThePageShows(String page, @TempDir Path directory) throws Exception {
         List<CurlExample> examples = CurlExample.in(Page.read(page));

@@ -311,8 +311,7 @@ class EditorIT extends BrowserSuite {
     @Tag("long")
     void anAdministratorFindsALeakWithoutSeeingItAndPurgesIt() throws IOException {
         store("leak", "x".repeat(50_000) + " token=hunter4");
-        try (Tab admin =
-                chromium.open(server, "en", "configuration?namespaceId=" + NAMESPACE + "&text=hunter4")) {
+        try (Tab admin = chromium.open(server, "en", "configuration?namespaceId=" + NAMESPACE + "&text=hunter4")) {
             Locator body = admin.page().locator("body");
             admin.logIn("nacos", Administrator.PASSWORD).seesRow("leak", GROUP);
             assertThat(body).not().containsText("token=");
