@@ -33,8 +33,7 @@ import picocli.CommandLine.Spec;
         usageHelpWidth = 100,
         description = {
             "Calls servers that speak the protocols of Nacos in turns, and prints a Markdown table with a column for"
-                    + " each. Progress goes to stderr. The servers must be otherwise idle, and open without login or"
-                    + " TLS.",
+                    + " each. Progress goes to stderr. The servers must be otherwise idle, and open without TLS.",
             ""
         },
         footer = {
@@ -51,11 +50,12 @@ import picocli.CommandLine.Spec;
             "  memory         Idle CPU, heap and resident memory with the estate connected. It forces a",
             "                 full collection in the server, through jcmd.",
             "",
-            "CPU and memory are sums over the members, and include compilers and collectors. Calls per second",
-            "and latencies include the benchmark's own work. A p99 of under 100 changes is their maximum.",
+            "CPU and memory are sums over the members, and include the collectors. CPU per call leaves out the",
+            "JIT compilers, on Linux. Calls per second and latencies include the benchmark's own work. A p99 of",
+            "under 100 changes is their maximum. Bytes on the wire are all that the gRPC sockets carry.",
             "",
             "Each connection needs a file descriptor (ulimit -n), and each member's connections need a local",
-            "port each.",
+            "port each. On Linux's loopback, every 5,000 applications have a source address of their own.",
             "",
             "Instances have 127.x addresses, and all names begin with \"bench\". Instances and configuration",
             "entries are removed at the end; the server expires the empty services.",
@@ -78,6 +78,9 @@ public final class Benchmark implements Callable<Integer> {
 
     @Mixin
     private Options options = new Options();
+
+    @Mixin
+    private ClientOptions clientOptions = new ClientOptions();
 
     @Option(
             names = "--pids",
@@ -140,18 +143,29 @@ public final class Benchmark implements Callable<Integer> {
         try {
             options.check(spec.commandLine().getParseResult()::hasMatchedOption);
             servers = servers();
+            clientOptions.check(servers.stream().map(Server::name).toList());
             processes = namedProcesses(servers);
             checkFileLimit(options.connectionsMax(servers.size()));
         } catch (IllegalArgumentException e) {
             throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
         }
 
-        Table table = new Table(servers.stream().map(Server::name).toList());
+        List<String> columns =
+                new ArrayList<>(servers.stream().map(Server::name).toList());
+        if (options.floor) {
+            columns.add(Floor.NAME);
+        }
+        Table table = new Table(columns);
         Optional<String> failure = Optional.empty();
         try (Network network = new Network()) {
             List<Target> targets = new ArrayList<>();
             for (Server server : servers) {
-                targets.add(target(server, processes.getOrDefault(server.name(), List.of()), network, table));
+                HttpApi http = new HttpApi(server, network.httpThreads(), Duration.ofSeconds(options.timeoutSeconds));
+                targets.add(target(
+                        clientOptions.applyTo(server, http),
+                        processes.getOrDefault(server.name(), List.of()),
+                        network,
+                        table));
             }
             run(targets);
         } catch (BenchmarkException e) {
@@ -165,7 +179,7 @@ public final class Benchmark implements Callable<Integer> {
         return failure.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private void run(List<Target> targets) throws InterruptedException {
+    private void run(List<Target> targets) throws InterruptedException, IOException {
         for (Target target : targets) {
             try (Clients clients = new Clients(target, "naming")) {
                 target.step(
@@ -173,9 +187,8 @@ public final class Benchmark implements Callable<Integer> {
                         () -> clients.connect(target.server().members().size()));
             }
         }
-        int warmUp = options.warmUp;
         if (options.runs(Scenario.CALLS)) {
-            Trial.inTurns("calls", targets, target -> new CallsTrial(target, options.calls), warmUp, options.rounds);
+            runCalls(targets);
         }
         if (options.warmsUpEstate()) {
             for (Target target : targets) {
@@ -185,23 +198,43 @@ public final class Benchmark implements Callable<Integer> {
         if (options.runs(Scenario.PUSH)) {
             for (int size : List.of(10, 100)) {
                 Trial.inTurns(
-                        "push to " + size, targets, target -> new PushTrial(target, size), warmUp, options.changes);
+                        "push to " + size, targets, target -> new PushTrial(target, size), options, options.changes);
             }
         }
         if (options.runs(Scenario.CONFIGURATION)) {
             Trial.inTurns(
-                    "configuration", targets, target -> new ConfigTrial(target, options.calls), warmUp, options.rounds);
+                    "configuration",
+                    targets,
+                    target -> new ConfigTrial(target, options.calls),
+                    options,
+                    options.rounds);
             Trial.inTurns(
                     "listeners",
                     targets,
                     target -> new ListenersTrial(target, options.listeners),
-                    warmUp,
+                    options,
                     options.changes);
         }
         if (options.runs(Scenario.ESTATE, Scenario.MEMORY)) {
             for (Target target : targets) {
                 EstateRun.measure(target, options);
             }
+        }
+    }
+
+    private void runCalls(List<Target> servers) throws InterruptedException, IOException {
+        Target first = servers.get(0);
+        List<Target> targets = new ArrayList<>(servers);
+        try (ChildJvm floor = options.floor ? new ChildJvm(Floor.class, first.timeout()) : null) {
+            if (floor != null) {
+                targets.add(target(Floor.in(floor), List.of(floor.handle()), first.network(), first.table()));
+            }
+            Trial.inTurns(
+                    "calls",
+                    targets,
+                    target -> new CallsTrial(target, options, !servers.contains(target)),
+                    options,
+                    options.rounds);
         }
     }
 
@@ -220,7 +253,8 @@ public final class Benchmark implements Callable<Integer> {
         List<Server> servers = new ArrayList<>();
         for (String argument : arguments) {
             Server server = Server.parse(argument, allowRemote);
-            if (servers.stream().anyMatch(other -> other.name().equals(server.name()))) {
+            if ((options.floor && server.name().equals(Floor.NAME))
+                    || servers.stream().anyMatch(other -> other.name().equals(server.name()))) {
                 throw new IllegalArgumentException("server: " + argument + " (expected: a name of its own)");
             }
             servers.add(server);
@@ -254,7 +288,7 @@ public final class Benchmark implements Callable<Integer> {
                 && system.getMaxFileDescriptorCount() < connections + SPARE_FILES) {
             throw new IllegalArgumentException("limit of open files: " + system.getMaxFileDescriptorCount()
                     + " (expected: at least " + (connections + SPARE_FILES)
-                    + "; raise ulimit -n, or lower --apps or --listeners)");
+                    + "; raise ulimit -n or --processes, or lower --apps or --listeners)");
         }
     }
 

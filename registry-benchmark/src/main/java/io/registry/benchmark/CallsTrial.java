@@ -3,6 +3,7 @@ package io.registry.benchmark;
 import io.registry.proto.envelope.OutboundEnvelope;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 
 /** What naming calls cost, over gRPC and HTTP, on services without subscribers. */
 final class CallsTrial implements Trial {
@@ -10,20 +11,26 @@ final class CallsTrial implements Trial {
     /** Each registers one instance per service, so this is also the size of a service. */
     private static final int CONNECTIONS = 20;
 
-    private static final int SMALL = 10;
-    private static final int LARGE = 1000;
+    static final int SMALL = 10;
+    static final int LARGE = 1000;
 
     private final Target target;
+    private final Options options;
+    private final boolean floor;
     private final int calls;
     private final Clients clients;
     private final HttpApi http;
+    private final WarmUp warmUp = new WarmUp();
     private List<Connection> connections = List.of();
     private List<Connection> onEachMember = List.of();
     private boolean httpInstancesRemain;
 
-    CallsTrial(Target target, int calls) {
+    /** @param floor whether the target is the {@link Floor}, which stores nothing and has no HTTP port */
+    CallsTrial(Target target, Options options, boolean floor) {
         this.target = target;
-        this.calls = calls;
+        this.options = options;
+        this.floor = floor;
+        this.calls = options.calls;
         this.clients = new Clients(target, "naming");
         this.http = new HttpApi(target.server(), target.network().httpThreads(), target.timeout());
     }
@@ -40,17 +47,30 @@ final class CallsTrial implements Trial {
 
     @Override
     public void round(boolean measured) throws InterruptedException {
-        Throughput throughput = new Throughput(target, clients, measured);
-        write(throughput, "gRPC register", true, i -> Requests.register(service("g", i), i));
-        write(throughput, "gRPC deregister", false, i -> Requests.deregister(service("g", i), i));
-        query(throughput, "gRPC query of 10", SMALL, calls);
-        query(throughput, "gRPC query of 1,000", LARGE, calls / 10);
+        Throughput throughput = new Throughput(target, clients, warmUp, measured);
+        if (options.makes(Call.REGISTER)) {
+            write(throughput, "gRPC register", true, i -> Requests.register(service("g", i), i));
+            write(throughput, "gRPC deregister", false, i -> Requests.deregister(service("g", i), i));
+        }
+        if (options.makes(Call.QUERY)) {
+            query(throughput, "gRPC query of 10", SMALL, calls);
+        }
+        if (options.makes(Call.LARGE_QUERY)) {
+            query(throughput, "gRPC query of 1,000", LARGE, calls / 10);
+        }
+        if (options.makes(Call.HTTP_QUERY) && !floor) {
+            Fingerprint small = Fingerprint.ofRange(0, SMALL);
+            throughput.measure(
+                    "HTTP query of 10",
+                    calls / 2,
+                    i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
+        }
+        if (options.makes(Call.HTTP_REGISTER) && !floor) {
+            writeOverHttp(throughput);
+        }
+    }
 
-        Fingerprint small = Fingerprint.ofRange(0, SMALL);
-        throughput.measure(
-                "HTTP query of 10",
-                calls / 2,
-                i -> http.query(i, queried(SMALL)).thenAccept(list -> check(list, small)));
+    private void writeOverHttp(Throughput throughput) throws InterruptedException {
         int instances = httpInstances();
         http.useNextPort();
         httpInstancesRemain = true;
@@ -64,6 +84,11 @@ final class CallsTrial implements Trial {
         untilListed("h", 0, instances, true);
         deregisterOverHttp(clients);
         untilListed("h", 0, instances, false);
+    }
+
+    @Override
+    public List<String> unsettled() {
+        return warmUp.unsettled();
     }
 
     @Override
@@ -89,10 +114,16 @@ final class CallsTrial implements Trial {
     private void query(Throughput throughput, String row, int size, int count) throws InterruptedException {
         OutboundEnvelope request = Requests.query(queried(size));
         Fingerprint expected = Fingerprint.ofRange(0, size);
+        long bytesBefore = clients.wire().toClients();
         throughput.measure(
                 row,
                 count,
                 i -> connection(i).call(request).thenAccept(list -> check(InstanceList.scan(list), expected)));
+        if (throughput.measured()) {
+            target.report(
+                    row + ": response on the wire (bytes)",
+                    (double) (clients.wire().toClients() - bytesBefore) / count);
+        }
     }
 
     private void deregisterOverHttp(Clients waiting) throws InterruptedException {
@@ -102,10 +133,17 @@ final class CallsTrial implements Trial {
 
     /** Checks the services of a range of instances on every member: each lists all its instances, or none. */
     private void untilListed(String kind, int from, int to, boolean listed) throws InterruptedException {
-        for (int first = from - from % CONNECTIONS; first < to; first += CONNECTIONS) {
-            Fingerprint all = Fingerprint.ofRange(first, Math.min(to, first + CONNECTIONS));
-            clients.untilListed(onEachMember, service(kind, first), listed ? all : Fingerprint.EMPTY);
+        if (floor) {
+            return;
         }
+        IntUnaryOperator first = i -> (from / CONNECTIONS + i) * CONNECTIONS;
+        clients.untilListed(
+                onEachMember,
+                (to - 1) / CONNECTIONS - from / CONNECTIONS + 1,
+                i -> service(kind, first.applyAsInt(i)),
+                i -> listed
+                        ? Fingerprint.ofRange(first.applyAsInt(i), Math.min(to, first.applyAsInt(i + 1)))
+                        : Fingerprint.EMPTY);
     }
 
     private static void check(InstanceList list, Fingerprint expected) {

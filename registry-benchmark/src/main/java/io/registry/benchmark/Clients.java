@@ -40,6 +40,7 @@ final class Clients implements AutoCloseable {
     private final String module;
     private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Throwable> firstFailure = new AtomicReference<>();
+    private final WireCounter wire = new WireCounter();
     private final Future<?> healthChecks;
     private volatile boolean closed;
 
@@ -54,9 +55,17 @@ final class Clients implements AutoCloseable {
         });
     }
 
-    CompletableFuture<Connection> connect(int member, Consumer<Envelope> onPush) {
+    WireCounter wire() {
+        return wire;
+    }
+
+    /** @param client any number, which chooses the member round robin */
+    CompletableFuture<Connection> connect(int client, Consumer<Envelope> onPush) {
         Connection connection = new Connection(
-                target.network().channel(target.server().member(member).grpc()), onPush, this::fail);
+                target.network().channel(target.server(), client, wire),
+                target.server().token(),
+                onPush,
+                this::fail);
         connections.add(connection);
         if (closed) {
             connection.close();
@@ -154,6 +163,21 @@ final class Clients implements AutoCloseable {
                         ? Optional.empty()
                         : Optional.of("a query of " + service + " returns " + listed.insteadOf(expected));
             });
+        }
+    }
+
+    /** The same for the services numbered from 0, with many queries in flight. */
+    void untilListed(List<Connection> asking, int count, IntFunction<String> service, IntFunction<Fingerprint> expected)
+            throws InterruptedException {
+        for (Connection connection : asking) {
+            List<InstanceList> lists = collect(
+                    count,
+                    i -> connection.call(Requests.query(service.apply(i))).thenApply(InstanceList::scan));
+            for (int i = 0; i < count; i++) {
+                if (!lists.get(i).fingerprint().equals(expected.apply(i))) {
+                    untilListed(List.of(connection), service.apply(i), expected.apply(i));
+                }
+            }
         }
     }
 

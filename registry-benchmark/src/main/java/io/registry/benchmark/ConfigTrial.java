@@ -12,6 +12,7 @@ final class ConfigTrial implements Trial {
     private final int count;
     private final Clients clients;
     private final ConfigEntries entries;
+    private final WarmUp warmUp = new WarmUp();
     private List<Connection> connections = List.of();
     private List<Connection> onEachMember = List.of();
 
@@ -31,7 +32,7 @@ final class ConfigTrial implements Trial {
 
     @Override
     public void round(boolean measured) throws InterruptedException {
-        Throughput throughput = new Throughput(target, clients, measured);
+        Throughput throughput = new Throughput(target, clients, warmUp, measured);
         entries.nextVersion();
         throughput.measure(
                 "Configuration, publish 4 KB",
@@ -43,6 +44,11 @@ final class ConfigTrial implements Trial {
         }
         throughput.measure(
                 "Configuration, query 4 KB", calls, i -> entries.query(connections.get(i % CONNECTIONS), i % count));
+    }
+
+    @Override
+    public List<String> unsettled() {
+        return warmUp.unsettled();
     }
 
     @Override

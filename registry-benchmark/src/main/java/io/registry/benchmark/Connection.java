@@ -29,14 +29,16 @@ final class Connection {
     private static final Needle REQUEST_ID = new Needle("\"requestId\":\"");
 
     private final ManagedChannel channel;
+    private final String token;
     private final Consumer<Envelope> onPush;
     private final Consumer<Throwable> onFailure;
     private final CompletableFuture<Connection> ready = new CompletableFuture<>();
     private volatile long lastCallNanos;
     private volatile boolean closed;
 
-    Connection(ManagedChannel channel, Consumer<Envelope> onPush, Consumer<Throwable> onFailure) {
+    Connection(ManagedChannel channel, String token, Consumer<Envelope> onPush, Consumer<Throwable> onFailure) {
         this.channel = channel;
+        this.token = token;
         this.onPush = onPush;
         this.onFailure = onFailure;
     }
@@ -86,7 +88,7 @@ final class Connection {
                 },
                 new Metadata());
         call.request(1);
-        call.sendMessage(request);
+        call.sendMessage(Requests.withToken(request, token));
         call.halfClose();
         return result;
     }

@@ -1,6 +1,7 @@
 package io.registry.benchmark;
 
 import io.registry.proto.envelope.Envelope;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -17,13 +19,23 @@ import java.util.stream.IntStream;
  *
  * <p><b>Threading</b>: any thread starts applications and announces changes.
  */
-final class Estate {
+final class Estate implements AutoCloseable {
 
     /**
      * @param follows subscriptions of each application
      * @param instances registrations of each application, each in another service
      */
-    record Shape(int apps, int services, int follows, int instances) {}
+    record Shape(int apps, int services, int follows, int instances) {
+
+        int service(int app, int registration) {
+            return (app * instances + registration) % services;
+        }
+
+        /** The generations of an application take two sets of addresses in turn. */
+        int instance(int app, int generation, int registration) {
+            return (generation % 2 * apps + app) * instances + registration;
+        }
+    }
 
     private static final Needle NAME = new Needle("\"name\":\"");
 
@@ -34,6 +46,10 @@ final class Estate {
     private final AtomicReferenceArray<Application> running;
     private final LongAdder pushes = new LongAdder();
     private final LongAdder pushedBytes = new LongAdder();
+    private final AtomicIntegerArray starts;
+    private final List<Worker> workers = new ArrayList<>();
+    private Fingerprint[] expected = {};
+    private int members = 1;
 
     Estate(String prefix, Shape shape, Clients clients) {
         this.prefix = prefix;
@@ -42,6 +58,22 @@ final class Estate {
         this.names =
                 IntStream.range(0, shape.services()).mapToObj(i -> prefix + i).toList();
         this.running = new AtomicReferenceArray<>(shape.apps());
+        this.starts = new AtomicIntegerArray(shape.apps());
+    }
+
+    /** Shares the applications among this and further processes. None may have started. */
+    void spreadOver(int processes, Target target) {
+        members = target.server().members().size();
+        for (int i = 1; i < processes; i++) {
+            workers.add(new Worker(target.timeout()));
+        }
+        workers.forEach(worker -> worker.prepare(target.server(), prefix, shape));
+    }
+
+    /** Gives each process clients of every member. */
+    private Optional<Worker> workerOf(int app) {
+        int process = app / members % (workers.size() + 1);
+        return process == 0 ? Optional.empty() : Optional.of(workers.get(process - 1));
     }
 
     String name(int service) {
@@ -50,8 +82,13 @@ final class Estate {
 
     /** Starts an application. If it was running, the new one has new addresses, and the old one then stops. */
     CompletableFuture<?> start(int app) {
+        int generation = starts.getAndIncrement(app);
+        Optional<Worker> worker = workerOf(app);
+        if (worker.isPresent()) {
+            return worker.get().start(app);
+        }
         Application old = running.get(app);
-        Application started = new Application(app, old == null ? 0 : old.generation + 1);
+        Application started = new Application(app, generation);
         running.set(app, started);
         CompletableFuture<?> registered = started.start();
         return old == null ? registered : registered.thenCompose(done -> old.connection.thenAccept(Connection::close));
@@ -59,10 +96,13 @@ final class Estate {
 
     /** Deregisters the instances of an application that has started. */
     CompletableFuture<?> deregister(int app) {
-        return running.get(app).deregister();
+        Optional<Worker> worker = workerOf(app);
+        return worker.isPresent()
+                ? worker.get().deregister(app)
+                : running.get(app).deregister();
     }
 
-    /** Lets the present subscribers of a service time a change that is about to be sent. */
+    /** Lets the present subscribers of a service in this process time a change that is about to be sent. */
     void announce(int service, Change change) {
         for (int app = 0; app < shape.apps(); app++) {
             Application application = running.get(app);
@@ -78,33 +118,49 @@ final class Estate {
         Fingerprint[] lists = new Fingerprint[shape.services()];
         Arrays.fill(lists, Fingerprint.EMPTY);
         for (int app = 0; app < shape.apps(); app++) {
-            Application application = running.get(app);
             for (int i = 0; i < shape.instances(); i++) {
-                lists[application.service(i)] = lists[application.service(i)].with(application.instance(i));
+                int service = shape.service(app, i);
+                lists[service] = lists[service].with(shape.instance(app, starts.get(app) - 1, i));
             }
         }
         return lists;
     }
 
-    /** Returns the first list of a subscriber that is not as expected. */
-    Optional<String> problem(Fingerprint[] expected) {
+    void expect(Fingerprint[] lists) {
+        expected = lists;
+        workers.forEach(worker -> worker.expect(lists));
+    }
+
+    /** Returns the first list of a subscriber that is not as expected. Throws if any process has lost a connection. */
+    Optional<String> problem() {
+        clients.throwIfFailed();
         for (int app = 0; app < shape.apps(); app++) {
-            for (var each : running.get(app).subscriptions.entrySet()) {
+            Application application = running.get(app);
+            if (application == null) {
+                continue;
+            }
+            for (var each : application.subscriptions.entrySet()) {
                 Optional<String> problem = each.getValue().problem(name(each.getKey()), expected[each.getKey()]);
                 if (problem.isPresent()) {
                     return problem;
                 }
             }
         }
-        return Optional.empty();
+        return workers.stream().flatMap(worker -> worker.problem().stream()).findFirst();
     }
 
-    long pushes() {
-        return pushes.sum();
+    Traffic traffic() {
+        Traffic own = new Traffic(
+                pushes.sum(),
+                pushedBytes.sum(),
+                clients.wire().toClients(),
+                clients.wire().fromClients());
+        return workers.stream().map(Worker::traffic).reduce(own, Traffic::plus);
     }
 
-    long pushedBytes() {
-        return pushedBytes.sum();
+    @Override
+    public void close() {
+        workers.forEach(Worker::close);
     }
 
     private final class Application {
@@ -153,11 +209,11 @@ final class Estate {
         }
 
         int service(int registration) {
-            return (app * shape.instances() + registration) % shape.services();
+            return shape.service(app, registration);
         }
 
         int instance(int registration) {
-            return (generation * shape.apps() + app) * shape.instances() + registration;
+            return shape.instance(app, generation, registration);
         }
 
         private void onPush(Envelope push) {

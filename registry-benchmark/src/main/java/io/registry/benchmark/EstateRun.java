@@ -26,12 +26,12 @@ final class EstateRun {
     private final Estate estate;
     private final Probes probes;
 
-    private EstateRun(Target target, Options options, String kind, Estate.Shape shape, Clients clients) {
+    private EstateRun(Target target, Options options, Estate estate, Estate.Shape shape, Clients clients) {
         this.target = target;
         this.options = options;
         this.shape = shape;
         this.clients = clients;
-        this.estate = new Estate(target.prefix() + kind, shape, clients);
+        this.estate = estate;
         this.probes = new Probes(estate, clients, shape.services());
     }
 
@@ -39,32 +39,38 @@ final class EstateRun {
     static void warmUp(Target target, Options options) throws InterruptedException {
         Estate.Shape shape = options.warmUpShape();
         target.show("warm-up with " + shape.apps() + " applications");
-        try (Clients clients = new Clients(target, "naming")) {
-            EstateRun run = new EstateRun(target, options, "w", shape, clients);
+        try (Clients clients = new Clients(target, "naming");
+                Estate estate = new Estate(target.prefix() + "w", shape, clients)) {
+            EstateRun run = new EstateRun(target, options, estate, shape, clients);
             target.step("warm-up", () -> {
+                estate.spreadOver(options.processes, target);
                 run.startAll(app -> {});
                 run.untilAllAreRight();
                 // A server that protects against mass loss would retain them far into the measured estate.
-                clients.run(shape.apps(), options.starting, run.estate::deregister);
+                clients.run(shape.apps(), options.starting, estate::deregister);
             });
         }
         target.letRecover();
     }
 
     static void measure(Target target, Options options) throws InterruptedException {
-        try (Clients clients = new Clients(target, "naming")) {
-            EstateRun run = new EstateRun(target, options, "e", options.shape(), clients);
+        try (Clients clients = new Clients(target, "naming");
+                Estate estate = new Estate(target.prefix() + "e", options.shape(), clients)) {
+            EstateRun run = new EstateRun(target, options, estate, options.shape(), clients);
             target.step("estate", run::measure);
         }
         target.letRecover();
     }
 
     private void measure() throws InterruptedException {
+        estate.spreadOver(options.processes, target);
         if (options.runs(Scenario.ESTATE)) {
             probes.prepare(
                     options.probes, clients.connect(target.server().members().size()));
             phase("Cold start", shape.apps(), this::startAll);
-            phase("Redeployment", options.redeployed(), this::redeploy);
+            for (int i = 0; i < options.redeployments; i++) {
+                phase("Redeployment", options.redeployed(), this::redeploy);
+            }
         } else {
             target.show("starting " + shape.apps() + " applications");
             startAll(app -> {});
@@ -77,9 +83,7 @@ final class EstateRun {
         List<Connection> onEachMember =
                 clients.connect(target.server().members().size());
         Fingerprint[] expected = expected();
-        for (int service = 0; service < expected.length; service++) {
-            clients.untilListed(onEachMember, estate.name(service), expected[service]);
-        }
+        clients.untilListed(onEachMember, expected.length, estate::name, service -> expected[service]);
     }
 
     private void phase(String name, int apps, Starts starts) throws InterruptedException {
@@ -87,20 +91,26 @@ final class EstateRun {
         target.show(name + " of " + apps + " applications");
         Latencies additions = new Latencies();
         Latencies removals = new Latencies();
-        long pushesBefore = estate.pushes();
-        long bytesBefore = estate.pushedBytes();
+        Traffic before = estate.traffic();
+        double compilersBefore = target.processes().compilerSeconds();
         Target.Cost cost = target.measure(() -> {
             starts.run(number -> probes.onStart(number, apps, additions, removals));
             probes.swap();
             untilAllAreRight();
         });
         // Pushes that a server has put off are part of its cost, even if they change no list.
-        double trailingCpuSeconds = target.cpuSecondsUntilLastPush(estate::pushes);
+        double trailingCpuSeconds =
+                target.cpuSecondsUntilLastPush(() -> estate.traffic().pushes());
+        Traffic after = estate.traffic();
         untilAllAreRight();
         target.report(name + ": until every list is right (s)", cost.seconds());
         target.report(name + ": CPU (s)", cost.cpuSeconds() + trailingCpuSeconds);
-        target.report(name + ": pushes", (double) (estate.pushes() - pushesBefore));
-        target.report(name + ": pushed (MB)", (estate.pushedBytes() - bytesBefore) / MB);
+        target.report(
+                name + ": CPU of the JIT compilers (s)", target.processes().compilerSeconds() - compilersBefore);
+        target.report(name + ": pushes", (double) (after.pushes() - before.pushes()));
+        target.report(name + ": pushed, uncompressed (MB)", (after.pushedBytes() - before.pushedBytes()) / MB);
+        target.report(name + ": on the wire to clients (MB)", (after.toClients() - before.toClients()) / MB);
+        target.report(name + ": on the wire from clients (MB)", (after.fromClients() - before.fromClients()) / MB);
         if (options.probes > 0) {
             removals.report(target, name + ": a removal arrives");
             additions.report(target, name + ": an addition arrives");
@@ -147,8 +157,8 @@ final class EstateRun {
     }
 
     private void untilAllAreRight() throws InterruptedException {
-        Fingerprint[] expected = expected();
-        clients.until(() -> estate.problem(expected));
+        estate.expect(expected());
+        clients.until(estate::problem);
     }
 
     private Fingerprint[] expected() {

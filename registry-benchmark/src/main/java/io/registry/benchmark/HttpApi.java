@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -12,11 +13,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The calls of the v1 HTTP API, over connections that are kept alive. */
 final class HttpApi {
 
     private static final String METADATA = URLEncoder.encode(Requests.METADATA, UTF_8);
+    private static final Pattern TOKEN = Pattern.compile("\"accessToken\":\"([^\"]+)\"");
 
     private final Server server;
     private final Executor threads;
@@ -35,6 +39,21 @@ final class HttpApi {
      */
     void useNextPort() {
         port.incrementAndGet();
+    }
+
+    /** Returns the access token. */
+    String logIn(String user, String password) {
+        String url = "http://" + server.member(0).authority() + "/nacos/v1/auth/users/login";
+        String form = "username=" + URLEncoder.encode(user, UTF_8) + "&password=" + URLEncoder.encode(password, UTF_8);
+        try {
+            Matcher token = TOKEN.matcher(new String(send("POST", url, form), UTF_8));
+            if (!token.find()) {
+                throw new IOException("the response has no accessToken");
+            }
+            return token.group(1);
+        } catch (IOException e) {
+            throw new BenchmarkException(server.name() + ", login as " + user + ": " + e.getMessage(), e);
+        }
     }
 
     CompletableFuture<InstanceList> query(int member, String service) {
@@ -73,7 +92,7 @@ final class HttpApi {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return send(method, url);
+                        return send(method, url, "");
                     } catch (IOException e) {
                         throw new BenchmarkException(method + " " + url + " failed: " + e.getMessage(), e);
                     }
@@ -81,7 +100,7 @@ final class HttpApi {
                 threads);
     }
 
-    private byte[] send(String method, String url) throws IOException {
+    private byte[] send(String method, String url, String form) throws IOException {
         HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         http.setRequestMethod(method);
         http.setRequestProperty("User-Agent", "Nacos-Java-Client:v2.5.1");
@@ -89,6 +108,15 @@ final class HttpApi {
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout(timeoutMillis);
         http.setReadTimeout(timeoutMillis);
+        if (!server.token().isEmpty()) {
+            http.setRequestProperty("Authorization", "Bearer " + server.token());
+        }
+        if (!form.isEmpty()) {
+            http.setDoOutput(true);
+            try (OutputStream out = http.getOutputStream()) {
+                out.write(form.getBytes(UTF_8));
+            }
+        }
         int status = http.getResponseCode();
         boolean ok = status == HttpURLConnection.HTTP_OK;
         try (InputStream in = ok ? http.getInputStream() : http.getErrorStream()) {

@@ -31,9 +31,30 @@ final class Options {
     @Option(
             names = "--warm-up",
             paramLabel = "N",
-            description = "unmeasured rounds before the measured ones, and an unmeasured estate of "
-                    + WARM_UP_APPS_PER_ROUND + " applications for each; 0 for none" + DEFAULT)
+            description = "least number of unmeasured rounds, and an unmeasured estate of " + WARM_UP_APPS_PER_ROUND
+                    + " applications for each; 0 for none" + DEFAULT)
     int warmUp = 4;
+
+    @Option(
+            names = "--warm-up-seconds",
+            paramLabel = "N",
+            description =
+                    "time for each server and scenario in which unmeasured rounds go on, until the cost per call has stopped falling"
+                            + DEFAULT)
+    int warmUpSeconds = 120;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "CALL",
+            description = "in the scenario calls, any of ${COMPLETION-CANDIDATES} (default: all)")
+    private List<Call> only = new ArrayList<>();
+
+    @Option(
+            names = "--floor",
+            description =
+                    "in the scenario calls, add a column for a bare gRPC server that responds with constant bytes")
+    boolean floor;
 
     @Option(names = "--rounds", paramLabel = "N", description = "measured rounds of calls" + DEFAULT)
     int rounds = 5;
@@ -65,6 +86,12 @@ final class Options {
             description = "instances of each application, each in another service" + DEFAULT)
     private int instances = 1;
 
+    @Option(
+            names = "--processes",
+            paramLabel = "N",
+            description = "processes that share the applications; those of the first time the probes" + DEFAULT)
+    int processes = 1;
+
     @Option(names = "--starting", paramLabel = "N", description = "applications that start at once" + DEFAULT)
     int starting = 200;
 
@@ -82,6 +109,9 @@ final class Options {
 
     @Option(names = "--redeploy-seconds", paramLabel = "N", description = "time in which they are replaced" + DEFAULT)
     int redeploySeconds = 20;
+
+    @Option(names = "--redeployments", paramLabel = "N", description = "times that they are replaced" + DEFAULT)
+    int redeployments = 1;
 
     @Option(names = "--idle-seconds", paramLabel = "N", description = "time over which idle CPU is read" + DEFAULT)
     int idleSeconds = 10;
@@ -104,6 +134,7 @@ final class Options {
         List<Scenario> estates = warmsUpEstate() ? List.of(PUSH, ESTATE, MEMORY) : List.of(ESTATE, MEMORY);
         for (Rule rule : List.of(
                 new Rule("--warm-up", warmUp, 0, 1000, all),
+                new Rule("--warm-up-seconds", warmUpSeconds, 0, 3600, List.of(CALLS, CONFIGURATION)),
                 new Rule("--rounds", rounds, 1, 1000, List.of(CALLS, CONFIGURATION)),
                 new Rule("--calls", calls, 20, 100_000, List.of(CALLS, CONFIGURATION)),
                 new Rule("--changes", changes, 1, 100_000, List.of(PUSH, CONFIGURATION)),
@@ -112,10 +143,12 @@ final class Options {
                 new Rule("--services", services, 1, 100_000, estates),
                 new Rule("--follows", follows, 0, services, estates),
                 new Rule("--instances", instances, 1, Math.min(services, INSTANCES_MAX / Math.max(1, apps)), estates),
+                new Rule("--processes", processes, 1, Math.min(apps, 100), estates),
                 new Rule("--starting", starting, 1, 100_000, estates),
                 new Rule("--probes", probes, 0, 1000, List.of(ESTATE)),
                 new Rule("--redeploy-percent", redeployPercent, 1, 100, List.of(ESTATE)),
                 new Rule("--redeploy-seconds", redeploySeconds, 0, 3600, List.of(ESTATE)),
+                new Rule("--redeployments", redeployments, 1, 1000, List.of(ESTATE)),
                 new Rule("--idle-seconds", idleSeconds, 1, 3600, List.of(MEMORY)),
                 new Rule("--timeout-seconds", timeoutSeconds, 1, 3600, all))) {
             String shown = rule.option() + ": " + rule.value();
@@ -127,6 +160,19 @@ final class Options {
                         shown + " (expected: only with a scenario of " + rule.usedBy() + ")");
             }
         }
+        for (String option : List.of("--only", "--floor")) {
+            if (given.test(option) && !runs(CALLS)) {
+                throw new IllegalArgumentException(option + " (expected: only with the scenario calls)");
+            }
+        }
+        if (given.test("--warm-up-seconds") && warmUp == 0) {
+            throw new IllegalArgumentException(
+                    "--warm-up-seconds: " + warmUpSeconds + " (expected: not with --warm-up 0)");
+        }
+    }
+
+    boolean makes(Call call) {
+        return only.isEmpty() || only.contains(call);
     }
 
     /** Returns whether any of the scenarios is chosen. */
@@ -150,20 +196,24 @@ final class Options {
         return Math.max(1, apps * redeployPercent / 100);
     }
 
-    /** Returns about how many connections are open at once. Only rounds keep those of all servers open. */
+    /** Returns about how many connections a process has open. Only rounds keep those of all servers open. */
     int connectionsMax(int servers) {
-        int estate = runs(ESTATE) ? apps + 2 * probes + Math.min(redeployed(), starting) : runs(MEMORY) ? apps : 0;
+        int share = apps / processes;
+        int estate = runs(ESTATE) ? share + 2 * probes + Math.min(redeployed(), starting) : runs(MEMORY) ? share : 0;
         int rounds = Math.max(runs(CONFIGURATION) ? listeners : 0, runs(CALLS, PUSH) ? 100 : 0);
         return Math.max(
                 Math.max(estate, rounds * servers),
-                warmsUpEstate() ? warmUpShape().apps() : 0);
+                warmsUpEstate() ? warmUpShape().apps() / processes : 0);
     }
 
     /** Returns the sizes that the chosen scenarios use. */
     String describe() {
         List<String> parts = new ArrayList<>(List.of("warm-up rounds: " + warmUp));
         if (runs(CALLS, CONFIGURATION)) {
-            parts.add("calls: median of " + rounds + " rounds of up to " + calls + ", " + Clients.IN_FLIGHT
+            if (warmUp > 0) {
+                parts.add("more until the cost per call settles, within " + warmUpSeconds + " s");
+            }
+            parts.add("calls: median (range) of " + rounds + " rounds of up to " + calls + ", " + Clients.IN_FLIGHT
                     + " in flight");
         }
         if (runs(PUSH, CONFIGURATION)) {
@@ -174,7 +224,8 @@ final class Options {
                     + " services, " + follows + " subscriptions each, " + starting + " starting at once");
         }
         if (runs(ESTATE)) {
-            parts.add("redeployment: " + redeployed() + " applications in " + redeploySeconds + " s");
+            parts.add("redeployment: " + redeployed() + " applications in " + redeploySeconds + " s"
+                    + (redeployments > 1 ? ", " + redeployments + " times" : ""));
             parts.add("probes: " + probes + " additions and removals in each phase");
         }
         return String.join("; ", parts);

@@ -29,6 +29,18 @@ final class Requests {
                         + "\"abilityTable\":{\"supportPersistentInstanceByGrpc\":true},");
     }
 
+    /** Like the SDK, it leaves the checks of the connection without a token. */
+    static OutboundEnvelope withToken(OutboundEnvelope request, String token) {
+        if (token.isEmpty() || request.equals(SERVER_CHECK) || request.equals(HEALTH_CHECK)) {
+            return request;
+        }
+        return OutboundEnvelope.request(
+                request.type(),
+                Map.of("app", "unknown", "accessToken", token),
+                "127.0.0.1",
+                request.parts().toArray(byte[][]::new));
+    }
+
     static OutboundEnvelope acknowledge(String pushType, String requestId) {
         String json = "{\"resultCode\":200,\"errorCode\":0,\"requestId\":\"" + requestId + "\",\"success\":true}";
         return OutboundEnvelope.answer(pushType.replace("Request", "Response"), json.getBytes(UTF_8));
@@ -44,9 +56,14 @@ final class Requests {
 
     /** Registers the instances from 0 up to, but without, {@code count}. */
     static OutboundEnvelope registerBatch(String service, int count) {
-        String instances =
-                IntStream.range(0, count).mapToObj(Requests::instance).collect(joining(",", "[", "]"));
-        return naming("BatchInstanceRequest", service, "\"type\":\"batchRegisterInstance\",\"instances\":" + instances);
+        return naming(
+                "BatchInstanceRequest",
+                service,
+                "\"type\":\"batchRegisterInstance\",\"instances\":" + instances(count));
+    }
+
+    static String instances(int count) {
+        return IntStream.range(0, count).mapToObj(Requests::instance).collect(joining(",", "[", "]"));
     }
 
     static OutboundEnvelope query(String service) {

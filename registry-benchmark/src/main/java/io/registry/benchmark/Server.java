@@ -9,12 +9,21 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What gets a column of the table: a standalone server, or the members of a cluster. */
-record Server(String name, List<Member> members) {
+/**
+ * What gets a column of the table: a standalone server, or the members of a cluster.
+ *
+ * @param token what its clients send as {@code accessToken}; empty for none
+ * @param gzip whether its gRPC clients say that they accept gzip
+ */
+record Server(String name, List<Member> members, String token, boolean gzip) {
 
-    private static final int GRPC_OFFSET = 1000;
+    static final int GRPC_OFFSET = 1000;
     private static final int PORT_MAX = 65_535 - GRPC_OFFSET;
     private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\]]+\\]|[^:\\s]+):(\\d{1,5})");
+
+    Server(String name, List<Member> members) {
+        this(name, members, "", true);
+    }
 
     /** Its host is resolved once, so all calls go to the address that was checked. */
     record Member(InetAddress host, int httpPort) {
@@ -65,6 +74,10 @@ record Server(String name, List<Member> members) {
             members.add(member);
         }
         return new Server(name, List.copyOf(members));
+    }
+
+    Server calledWith(String token, boolean gzip) {
+        return new Server(name, members, token, gzip);
     }
 
     /** Takes any number, so that clients can be spread round robin. */

@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,6 +22,7 @@ final class ServerProcesses {
 
     private final List<ProcessHandle> processes;
     private final Consumer<String> notes;
+    private final Map<Long, CompilerThreads> compilers = new HashMap<>();
 
     /** @param processes empty if they are not known */
     ServerProcesses(List<ProcessHandle> processes, Consumer<String> notes) {
@@ -63,6 +66,17 @@ final class ServerProcesses {
             sum += cpu.get().toNanos() / 1e9;
         }
         return sum;
+    }
+
+    /** Returns the part of {@link #cpuSeconds} that is known to have gone to JIT compilers. */
+    double compilerSeconds() {
+        return processes.isEmpty()
+                ? Double.NaN
+                : pids().stream()
+                        .mapToDouble(pid -> compilers
+                                .computeIfAbsent(pid, CompilerThreads::new)
+                                .cpuSeconds())
+                        .sum();
     }
 
     double residentBytes() {

@@ -3,6 +3,7 @@ package io.registry.benchmark;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The results, with a column for each server. A cell shows the median of the values that were added to it. */
+/** The results, with a column for each server. A cell shows the median and the range of its values. */
 final class Table {
 
     private static final MathContext DIGITS = new MathContext(3);
@@ -45,7 +46,7 @@ final class Table {
         columns.forEach(column -> lines.get(0).add(column.replace("|", "\\|")));
         rows.forEach((row, cells) -> {
             List<String> line = new ArrayList<>(List.of(row));
-            columns.forEach(column -> line.add(format(median(cells.getOrDefault(column, List.of())))));
+            columns.forEach(column -> line.add(cell(cells.getOrDefault(column, List.of()))));
             lines.add(line);
         });
         int[] widths = new int[columns.size() + 1];
@@ -69,6 +70,16 @@ final class Table {
         }
         notes.forEach(note -> text.append('\n').append(note).append('\n'));
         return text.toString();
+    }
+
+    private static String cell(List<Double> values) {
+        double median = median(values);
+        if (!Double.isFinite(median)) {
+            return "-";
+        }
+        String min = format(Collections.min(values));
+        String max = format(Collections.max(values));
+        return min.equals(max) ? min : format(median) + " (" + min + "-" + max + ")";
     }
 
     private static double median(List<Double> values) {

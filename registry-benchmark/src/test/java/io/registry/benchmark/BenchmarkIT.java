@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -20,14 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class BenchmarkIT {
 
+    private static final String PASSWORD = "pass:word&=1";
     private static final String JAVA_AND_SIZES = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
             + " -jar target/registry-benchmark.jar --warm-up 1 --rounds 1 --calls 40 --changes 1 --listeners 3"
             + " --apps 12 --services 3 --follows 3 --instances 2 --starting 1 --probes 2 --redeploy-percent 25"
-            + " --redeploy-seconds 0 --idle-seconds 1";
+            + " --redeploy-seconds 0 --redeployments 2 --idle-seconds 1 --warm-up-seconds 0 --floor --processes 2"
+            + " --login ours=nacos:" + PASSWORD;
 
     @Test
     void everyScenarioGivesFiguresAndRemovesItsEntries(@TempDir Path directory) throws Exception {
-        try (Registry registry = Registry.started()) {
+        try (Registry registry =
+                Registry.started("--registry.access.mode=required", "--registry.access.admin-password=" + PASSWORD)) {
             Path out = directory.resolve("out");
             Path err = directory.resolve("err");
             String arguments = JAVA_AND_SIZES + " --pids ours=" + registry.pid() + " ours=" + registry.serverAddr();
@@ -47,16 +51,21 @@ class BenchmarkIT {
             assertThat(Files.readString(err)).contains("ours: Cold start of 12 applications");
             List<String> lines = Files.readAllLines(out);
             assertThat(lines.get(0)).contains(" cores, JDK ", "12 applications, 24 instances");
-            assertThat(lines.subList(4, lines.size()))
-                    .hasSize(43)
-                    .allMatch(row -> row.matches("\\| .+ \\| +[\\d,.]+ \\|"));
+            assertThat(lines.subList(4, lines.size() - 6))
+                    .hasSize(51)
+                    .allMatch(row -> row.matches(
+                            "\\| .+ \\| +\\d[-\\d,. ()]* \\| +" + (row.contains("gRPC") ? "[\\d,.]+" : "-") + " \\|"));
+            assertThat(lines).anyMatch(line -> line.startsWith("ours: the warm-up ran out of time in round 1"));
             assertThat(configurationEntries(registry)).contains("\"totalCount\":0");
         }
     }
 
     private static String configurationEntries(Registry registry) throws IOException {
+        String token = new HttpApi(
+                        Server.parse("ours=" + registry.serverAddr(), false), Runnable::run, Duration.ofMinutes(1))
+                .logIn("nacos", PASSWORD);
         URI search = URI.create("http://" + registry.serverAddr()
-                + "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10");
+                + "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10&accessToken=" + token);
         try (var in = search.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.benchmark.FaultyServer.Fault;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the command ends when its arguments or the server's results are wrong. */
+/** What the command sends and counts, and how it ends when its arguments or the server's results are wrong. */
 class BenchmarkTest {
 
     private static final String ESTATE = "--scenarios memory --warm-up 0 --apps 1 --services 1 --follows 1 ";
@@ -21,6 +24,10 @@ class BenchmarkTest {
             --services 5 --follows 6  | --follows: 6 (expected: 0..5)
             --scenarios calls --apps 7 | --apps: 7 (expected: only with a scenario of [estate, memory])
             --scenarios all           | --scenarios
+            --scenarios push --floor  | --floor (expected: only with the scenario calls)
+            --login faulty=secret     | --login: *** (expected: NAME=USER:PASSWORD
+            --login faulty=a:b --token faulty=c | --token: *** (expected: NAME=TOKEN
+            --no-gzip other           | --no-gzip: other (expected: the name of a server)
             --pids other=1            | --pids: other=1 (expected: NAME=PID[,PID...] with the name of a server)
             --pids faulty=999999999   | --pids: faulty=999999999 (expected: running processes, each once)
             """)
@@ -45,6 +52,40 @@ class BenchmarkTest {
 
             assertThat(outcome.err()).contains("The benchmark failed. faulty, estate: " + message);
             assertThat(outcome.exitCode()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void eachColumnHasItsOwnTokenAndCompressionWhichShowsOnTheWire() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.CONSTANT_LISTS)) {
+            Outcome outcome = Outcome.of(
+                    "--scenarios calls --only large-query --calls 20 --rounds 1 --warm-up 0 --token faulty=abc== --no-gzip also-faulty "
+                            + server.argument() + " also-" + server.argument());
+
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            List<Integer> bytes = outcome.row("gRPC query of 1,000: response on the wire").stream()
+                    .map(cell -> Integer.valueOf(cell.replace(",", "")))
+                    .toList();
+            int list = Requests.instances(1000).length();
+            assertThat(bytes.get(0)).isBetween(1000, list / 10);
+            assertThat(bytes.get(1)).isBetween(list - 1000, list + 5000);
+            assertThat(server.count("BatchInstanceRequest with abc==")).isEqualTo(2);
+            assertThat(server.count("BatchInstanceRequest with null")).isEqualTo(2);
+            assertThat(server.count("InstanceRequest")).isZero();
+        }
+    }
+
+    @Test
+    void aFurtherProcessReportsItsWrongList() throws Exception {
+        Duration timeout = Duration.ofMinutes(2);
+        try (FaultyServer faulty = new FaultyServer(Fault.FORGETS);
+                Worker worker = new Worker(timeout)) {
+            worker.prepare(Server.parse(faulty.argument(), false), "bench", new Estate.Shape(6000, 1, 1, 1));
+            worker.start(5999).get(timeout.toSeconds(), TimeUnit.SECONDS);
+            worker.expect(new Fingerprint[] {Fingerprint.EMPTY.with(5999)});
+
+            assertThat(worker.problem()).contains("a subscriber of bench0 holds 0 instances (expected: 1)");
+            assertThat(worker.traffic().toClients()).isPositive();
         }
     }
 

@@ -22,6 +22,8 @@ final class FaultyServer implements AutoCloseable {
 
     enum Fault {
         FORGETS,
+        /** Returns the lists that the scenario {@code calls} queries, whatever is registered. */
+        CONSTANT_LISTS,
         REJECTS_REGISTRATIONS,
         REJECTS_DEREGISTRATIONS,
         DROPS_CONNECTIONS
@@ -59,6 +61,7 @@ final class FaultyServer implements AutoCloseable {
             ServerCall<Envelope, OutboundEnvelope> call,
             BiConsumer<ServerCall<Envelope, OutboundEnvelope>, Envelope> handler) {
         call.request(1);
+        call.setCompression("gzip");
         call.sendHeaders(new Metadata());
         return new ServerCall.Listener<>() {
             @Override
@@ -76,12 +79,15 @@ final class FaultyServer implements AutoCloseable {
 
     private void respond(ServerCall<Envelope, OutboundEnvelope> call, Envelope request) {
         received.add(request.type());
+        received.add(request.type() + " with " + request.header("accessToken"));
         boolean registration = request.type().equals("InstanceRequest");
         boolean rejected = (registration && fault == Fault.REJECTS_REGISTRATIONS)
                 || (fault == Fault.REJECTS_DEREGISTRATIONS && new Needle("deregisterInstance").isIn(request));
+        int listed = fault != Fault.CONSTANT_LISTS ? 0 : new Needle("q1000").isIn(request) ? 1000 : 10;
         String json = rejected
                 ? "{\"resultCode\":500,\"message\":\"full\"}"
-                : "{\"resultCode\":200,\"serviceInfo\":{\"hosts\":[],\"lastRefTime\":1}}";
+                : "{\"resultCode\":200,\"serviceInfo\":{\"hosts\":" + Requests.instances(listed)
+                        + ",\"lastRefTime\":1}}";
         call.sendMessage(OutboundEnvelope.answer("Response", json.getBytes(UTF_8)));
         call.close(Status.OK, new Metadata());
         if (registration && fault == Fault.DROPS_CONNECTIONS) {

@@ -24,6 +24,7 @@ class ServerProcessesTest {
 
             assertThat(processes.pids()).containsExactly(ProcessHandle.current().pid());
             assertThat(processes.cpuSeconds()).isPositive();
+            assertThat(processes.compilerSeconds()).isPositive().isLessThan(processes.cpuSeconds());
             assertThat(processes.residentBytes()).isPositive();
             assertThat(notes).isEmpty();
         }

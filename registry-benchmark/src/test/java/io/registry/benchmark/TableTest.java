@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class TableTest {
 
     @Test
-    void cellsShowRoundedMediansAndDashesForWhatIsUnknown() {
+    void cellsShowRoundedMediansRangesAndDashesForWhatIsUnknown() {
         Table table = new Table(List.of("one", "a|b"));
         List.of(900.0, 1.0, 2.345).forEach(value -> table.add("odd", "one", value));
         List.of(556_100.0, 558_100.0).forEach(value -> table.add("even", "one", value));
@@ -18,11 +18,11 @@ class TableTest {
         table.note("a|b", "no CPU");
 
         assertThat(table.markdown()).isEqualTo("""
-                |      |     one | a\\|b |
-                | ---- | ------: | ---: |
-                | odd  |    2.35 |    - |
-                | even | 557,000 |    - |
-                | zero |       - |    0 |
+                |      |                       one | a\\|b |
+                | ---- | ------------------------: | ---: |
+                | odd  |              2.35 (1-900) |    - |
+                | even | 557,000 (556,000-558,000) |    - |
+                | zero |                         - |    0 |
 
                 a|b: no CPU.
                 """);
