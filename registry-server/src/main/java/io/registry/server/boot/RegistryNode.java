@@ -15,6 +15,7 @@ import io.registry.server.http.servlet.ApiServlet;
 import io.registry.server.http.servlet.HttpCapacity;
 import io.registry.server.metrics.Meters;
 import io.registry.server.peer.http.DatumServlet;
+import io.registry.server.raft.RemovedMember;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.StartupException;
 import io.registry.server.storage.NodeIdentity;
@@ -56,6 +57,9 @@ final class RegistryNode {
 
     /** A million instances take some seconds. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Up to six members leave one after another. */
+    private static final Duration SCALE_DOWN_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -196,6 +200,7 @@ final class RegistryNode {
     void start() throws IOException {
         diagnostics.audit().start("incarnation " + base.identity().incarnation());
         CompletableFuture<@Nullable Void> loaded = state.load();
+        closers.push(() -> StopSteps.await("leave the cluster", SCALE_DOWN_TIMEOUT, state.raft()::leaveIfScaledDown));
         closers.push(this::saveSnapshot);
         state.startExpiry();
         diagnostics.problems().start();
@@ -224,6 +229,7 @@ final class RegistryNode {
 
     /** Moves the clients away, then closes the parts in the reverse order of the start. Idempotent. */
     void stop() {
+        state.raft().announceStop();
         while (!closers.isEmpty()) {
             try {
                 closers.pop().run();
@@ -337,6 +343,9 @@ final class RegistryNode {
 
     private static NodeIdentity lockDataDirectory(RegistryProperties properties) {
         try {
+            if (properties.cluster().statefulSet()) {
+                RemovedMember.reset(properties.dataDir());
+            }
             return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved());
         } catch (IOException e) {
             throw StartupException.because(e);

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,8 @@ final class Group implements Closeable {
     /** Includes the time that a joining member needs to catch up. */
     private static final int CHANGE_MILLIS = 40_000;
 
+    private static final Pattern LATER_POD = Pattern.compile("[^.]+-[1-9]\\d*\\..*");
+
     final Strangers strangers;
     final RaftPortClients clients;
 
@@ -50,6 +53,8 @@ final class Group implements Closeable {
     private final GroupMembership membership;
     private volatile List<String> wanted = List.of();
     private volatile String waitingFor = "";
+    private List<String> listed = List.of();
+    private volatile boolean stopping;
 
     Group(RaftConfig config, GroupConfig group, GroupMembership membership, LongSupplier nanos) {
         this.self = config.self();
@@ -72,7 +77,25 @@ final class Group implements Closeable {
 
     /** Repeats the member lookup, so that its errors are logged before the addresses are needed. */
     void refreshLookup() {
-        var unused = group.lookup().addresses();
+        listed = group.lookup().addresses();
+    }
+
+    /** Returns the addresses that the latest {@link #refreshLookup} found. */
+    List<String> listed() {
+        return listed;
+    }
+
+    boolean isStatefulSet() {
+        return group.statefulSet();
+    }
+
+    /** Tells those who ask for this node's status that it stops. Thread-safe. */
+    void announceStop() {
+        stopping = true;
+    }
+
+    boolean isStopping() {
+        return stopping;
     }
 
     /** Describes the member lookup. */
@@ -167,6 +190,10 @@ final class Group implements Closeable {
             return "this node's own address " + self.http() + " in "
                     + group.lookup().describe() + ", which has " + wanted;
         }
+        if (group.statefulSet() && LATER_POD.matcher(wanted.get(0)).matches()) {
+            // Added pods would otherwise form a second cluster while the first ones are being rescheduled.
+            return "pod 0 in " + group.lookup().describe() + ", which has " + wanted;
+        }
         if (!unreachable.isEmpty()) {
             return String.join(", ", unreachable);
         }
@@ -185,10 +212,8 @@ final class Group implements Closeable {
         boolean allAnswered = true;
         for (String address : addresses()) {
             try {
-                Hello hello = hello(address);
-                if (hello.isMember()) {
+                if (fetchMembers(address)) {
                     members++;
-                    membership.learn(hello.known().index(), hello.known().members());
                 }
             } catch (RaftPortClient.Stranger e) {
                 others++;
@@ -198,6 +223,15 @@ final class Group implements Closeable {
             }
         }
         return (members > 0 || !allAnswered) && members >= others;
+    }
+
+    /** Fetches the member list from one node; returns whether that is a member. Thread-safe. */
+    boolean fetchMembers(String address) throws IOException {
+        Hello hello = hello(address);
+        if (hello.isMember()) {
+            membership.learnAnyway(hello.known().index(), hello.known().members());
+        }
+        return hello.isMember();
     }
 
     /** Asks each member in turn to admit this node or update its addresses; returns whether the leader did. */
@@ -254,10 +288,20 @@ final class Group implements Closeable {
             try {
                 // This request came with the release that stores configuration and drains.
                 var unused = commitIndex(address, false);
-                return new Status(FeatureLevel.CONFIGURATION, true, Long.MAX_VALUE);
+                return Status.presumed(FeatureLevel.CONFIGURATION);
             } catch (RaftPortClient.Refused oldest) {
-                return new Status(FeatureLevel.BASE, true, Long.MAX_VALUE);
+                return Status.presumed(FeatureLevel.BASE);
             }
+        }
+    }
+
+    /** Returns a member's status; empty if it does not answer. Thread-safe. */
+    Optional<Status> tryStatus(ClusterMember member) {
+        try {
+            return Optional.of(status(member.raft()));
+        } catch (IOException e) {
+            LOG.debug("no answer from {}", member, e);
+            return Optional.empty();
         }
     }
 

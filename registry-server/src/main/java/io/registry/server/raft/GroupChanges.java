@@ -6,6 +6,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.RaftPortMessages.Hello;
 import io.registry.server.raft.RaftPortMessages.Outcome;
+import io.registry.server.raft.RaftPortMessages.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,12 +163,11 @@ final class GroupChanges {
     }
 
     private boolean hasRoom(ClusterMember member) {
-        try {
-            return group.status(member.raft()).hasRoom();
-        } catch (IOException e) {
-            LOG.debug("no answer from {}", member, e);
-            return false;
-        }
+        return group.tryStatus(member).filter(Status::hasRoom).isPresent();
+    }
+
+    private boolean isStopping(ClusterMember member) {
+        return group.tryStatus(member).filter(Status::stopping).isPresent();
     }
 
     /** Contacts the node at an address and checks that it is waiting to be added. */
@@ -220,7 +220,12 @@ final class GroupChanges {
                     + reachable.size() + " answer (expected: at least " + majority + ", a majority)");
         }
         if (leader.is(member.id())) {
-            leader.transferLeadership(reachable);
+            // Members that leave together would hand the lead back and forth.
+            List<NodeId> staying = members.stream()
+                    .filter(each -> reachable.contains(each.id()) && !isStopping(each))
+                    .map(ClusterMember::id)
+                    .toList();
+            leader.transferLeadership(staying.isEmpty() ? reachable : staying);
             LOG.info("leadership transferred before this member's removal");
             // The caller retries on the new leader.
             throw Refusal.noLeader();

@@ -14,13 +14,21 @@ import org.jspecify.annotations.Nullable;
  * @param raftOffset this member's Raft port minus its HTTP port; also assumed for members whose Raft port is unknown
  * @param listen the bind address of the Raft port
  * @param tls null for plain text
+ * @param statefulSet whether the members are the pods of a StatefulSet, which join and leave as it is scaled
  */
 public record GroupConfig(
         MemberLookup lookup,
         int raftOffset,
         InetSocketAddress listen,
         PeerSecret secret,
-        @Nullable SocketTls tls) {
+        @Nullable SocketTls tls,
+        boolean statefulSet) {
+
+    /** A group whose members an operator adds and removes. */
+    public GroupConfig(
+            MemberLookup lookup, int raftOffset, InetSocketAddress listen, PeerSecret secret, @Nullable SocketTls tls) {
+        this(lookup, raftOffset, listen, secret, tls, false);
+    }
 
     /** Derives the presumed Raft address from an HTTP address. */
     String raftAddress(String http) {

@@ -20,6 +20,7 @@ record GroupParts(
         Joining joining,
         GroupChanges asLeader,
         ClusterChanges changes,
+        @Nullable ScaleDown scaleDown,
         RaftPortServer port,
         InetSocketAddress listen)
         implements Closeable {
@@ -44,6 +45,7 @@ record GroupParts(
         LevelAgreement levels = new LevelAgreement(group, membership, admission.store(), catchUp, forwarding, threads);
         GroupChanges changes = new GroupChanges(group, levels::committed);
         Forwarding.Log local = log;
+        ClusterChanges forwarded = new ForwardedChanges(group, changes, local::member, loop, threads);
         return new GroupParts(
                 group,
                 forwarding,
@@ -52,7 +54,8 @@ record GroupParts(
                 new ClusterIdentity(membership, admission.store()),
                 new Joining(config.self(), group, membership, changes),
                 changes,
-                new ForwardedChanges(group, changes, local::member, loop, threads),
+                forwarded,
+                groupConfig.statefulSet() ? new ScaleDown(group, membership, forwarded, loop, threads, nanos) : null,
                 new RaftPortServer(
                         groupConfig.secret(),
                         groupConfig.tls(),

@@ -74,7 +74,9 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
             return RaftPortMessages.encode(new RaftPortMessages.Status(
                     FeatureLevel.SUPPORTED,
                     open != null && admission.disk().hasRoom(),
-                    admission.disk().lastingHistoryMax()));
+                    admission.disk().lastingHistoryMax(),
+                    group.isStopping(),
+                    open == null ? List.of() : open.followers()));
         }
         if (kind == RaftPortMessages.COMMIT_INDEX) {
             OptionalLong committed = open == null ? OptionalLong.empty() : open.leaderCommit(request.length > 0);

@@ -61,6 +61,14 @@ final class GroupTransport implements RaftServerRpc {
         return appender == null ? new CompletableFuture<>() : appender.confirmation(exact);
     }
 
+    /** See {@link RaftMember#followers}. */
+    List<String> followers() {
+        return appenders.keySet().stream()
+                .filter(follower -> confirmation(follower, false).isDone())
+                .map(RaftPeerId::toString)
+                .toList();
+    }
+
     /** Sets the file to keep before this member asks for votes. */
     void guard(VoteFile file) {
         vote = file;

@@ -1,7 +1,9 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +38,7 @@ final class Joining {
     private final GroupMembership membership;
     private final GroupChanges changes;
     private boolean waitLogged;
+    private String lastRefusal = "";
     private int checks;
 
     Joining(ClusterMember self, Group group, GroupMembership membership, GroupChanges changes) {
@@ -99,6 +102,8 @@ final class Joining {
             if (group.join()) {
                 LOG.info("joined the Raft group, replacing the previous member at this address");
             }
+        } else if (group.isStatefulSet()) {
+            askToBeAdded();
         } else if (!waitLogged) {
             waitLogged = true;
             LOG.warn(
@@ -106,6 +111,31 @@ final class Joining {
                             + "POST /nacos/v3/admin/core/cluster/member?address={} on any of {}",
                     self.http(),
                     membership.members().stream().map(ClusterMember::http).toList());
+        }
+    }
+
+    /** Asks each member in turn, because only members know the leader. */
+    private void askToBeAdded() {
+        String refusal = "no leader answers";
+        for (ClusterMember member : membership.members()) {
+            try {
+                Outcome outcome = group.change(
+                        member.raft(), RaftPortMessages.ADD, self.http().getBytes(StandardCharsets.UTF_8));
+                if (outcome.code().isEmpty()) {
+                    LOG.info("joined the Raft group as a new member");
+                    return;
+                }
+                if (!outcome.notTaken()) {
+                    refusal = outcome.message();
+                    break;
+                }
+            } catch (IOException e) {
+                LOG.debug("no answer from {}", member, e);
+            }
+        }
+        if (!refusal.equals(lastRefusal)) {
+            lastRefusal = refusal;
+            LOG.info("cannot join the cluster yet, retrying: cause={}", refusal);
         }
     }
 

@@ -75,6 +75,7 @@ public final class RaftLog implements PersistentLog {
     private final LogContinuity continuity;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
+    private final @Nullable ScaleDown scaleDown;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
     /** Null while the log is not open. */
@@ -135,6 +136,7 @@ public final class RaftLog implements PersistentLog {
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
         this.group = GroupParts.of(config, membership, new LocalLog(), admission, loop, nanos, peers);
+        this.scaleDown = group == null ? null : group.scaleDown();
         this.historyRoom = new HistoryRoom(disk, store, this, () -> HistoryRoom.ask(group, membership, peers));
     }
 
@@ -260,6 +262,9 @@ public final class RaftLog implements PersistentLog {
             case MEMBER -> {
                 parts.identity().check(member);
                 parts.levels().check();
+                if (scaleDown != null) {
+                    scaleDown.removeVanished(member);
+                }
                 if (!disk.hasRoom()) {
                     parts.asLeader().yieldToMemberWithRoom(member);
                 }
@@ -268,7 +273,13 @@ public final class RaftLog implements PersistentLog {
             case LEFT -> {
                 current = null;
                 member.close();
-                logRemoval();
+                if (scaleDown == null) {
+                    logRemoval();
+                } else if (!parts.group().isStopping()) {
+                    // A node keeps its id for as long as it runs.
+                    throw new UnusableLogException(
+                            "this node was removed from the cluster, and joins it as a new member at its next start");
+                }
             }
             case STRANDED -> {
                 LOG.warn(
@@ -570,6 +581,18 @@ public final class RaftLog implements PersistentLog {
 
     public ClusterChanges changes() {
         return group == null ? new NoChanges() : group.changes();
+    }
+
+    /** Begins the stop of this node. Call {@link #leaveIfScaledDown} once its clients have left. */
+    public void announceStop() {
+        if (scaleDown != null) {
+            scaleDown.announceStop();
+        }
+    }
+
+    /** Completes when the cluster of a StatefulSet can do without this node, which may be never. Blocks briefly. */
+    public CompletableFuture<@Nullable Void> leaveIfScaledDown() {
+        return scaleDown == null ? CompletableFuture.completedFuture(null) : scaleDown.leave();
     }
 
     @Override

@@ -269,6 +269,11 @@ final class RaftMember implements AutoCloseable {
                 : OptionalLong.empty();
     }
 
+    /** Returns the ids of the members that have just answered this leader; none on any other member. */
+    List<String> followers() {
+        return transport == null ? List.of() : transport.followers();
+    }
+
     private static boolean isMajority(Set<RaftPeerId> some, Collection<RaftPeer> voters) {
         return voters.stream().map(RaftPeer::getId).filter(some::contains).count() > voters.size() / 2;
     }

@@ -59,8 +59,16 @@ final class RaftPortMessages {
      * @param featureLevel the highest that the node supports
      * @param hasRoom whether its disk has room for writes
      * @param historyRoom see {@link DiskBudget#lastingHistoryMax}
+     * @param stopping whether it is a pod that has begun to stop
+     * @param followers see {@link RaftMember#followers}
      */
-    record Status(int featureLevel, boolean hasRoom, long historyRoom) {}
+    record Status(int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {
+
+        /** What is presumed of a node that is too old to report its status. */
+        static Status presumed(int featureLevel) {
+            return new Status(featureLevel, true, Long.MAX_VALUE, false, List.of());
+        }
+    }
 
     /**
      * The response to {@link #HELLO}.
@@ -135,6 +143,8 @@ final class RaftPortMessages {
                 .setFeatureLevel(status.featureLevel())
                 .setHasRoom(status.hasRoom())
                 .setHistoryRoom(status.historyRoom())
+                .setStopping(status.stopping())
+                .addAllFollower(status.followers())
                 .build()
                 .toByteArray();
     }
@@ -145,7 +155,9 @@ final class RaftPortMessages {
         return new Status(
                 status.getFeatureLevel(),
                 status.getHasRoom(),
-                status.hasHistoryRoom() ? status.getHistoryRoom() : Long.MAX_VALUE);
+                status.hasHistoryRoom() ? status.getHistoryRoom() : Long.MAX_VALUE,
+                status.getStopping(),
+                List.copyOf(status.getFollowerList()));
     }
 
     static byte[] encode(Introduction node) {

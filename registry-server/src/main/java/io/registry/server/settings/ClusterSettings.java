@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param lookup null for a standalone node
  * @param advertise the HTTP address at which other members reach this node, {@code host:port}
  * @param secret empty for a standalone node
+ * @param statefulSet see {@link GroupConfig}
  */
-public record ClusterSettings(String name, @Nullable MemberLookup lookup, String advertise, String secret) {
+public record ClusterSettings(
+        String name, @Nullable MemberLookup lookup, String advertise, String secret, boolean statefulSet) {
 
     static final int SECRET_LENGTH_MIN = 16;
     private static final int MEMBERS_MAX = 9;
@@ -40,6 +42,7 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
     static final String EXPECT = "registry.cluster.expect";
     static final String ADVERTISE = "registry.cluster.advertise";
     static final String SECRET = "registry.cluster.secret";
+    private static final String STATEFUL_SET = "registry.cluster.stateful-set";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
         String name = settings.shared("registry.cluster.name", "registry");
@@ -47,6 +50,7 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
         String file = Objects.toString(settings.optionalPath(FILE, "a file"), "");
         String dns = TypedText.plain(settings.text(DNS, ""));
         int expect = settings.integer(EXPECT, 0, 0, MEMBERS_MAX);
+        boolean statefulSet = settings.bool(STATEFUL_SET, false);
         String advertise = TypedText.plain(settings.text(ADVERTISE, ""));
         String secret = settings.shared(SECRET, "");
         if (name.isBlank()) {
@@ -55,6 +59,9 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
         oneOf(settings, members, file, dns);
         if (expect != 0 && dns.isEmpty()) {
             throw settings.refusal(EXPECT, expect, "not set without " + DNS);
+        }
+        if (statefulSet && !MemberNames.isService(dns) && !dns.startsWith("*.")) {
+            throw settings.refusal(STATEFUL_SET, true, "only with a " + DNS + " that gives the names of pods");
         }
         String own = advertise.isEmpty() ? hostOf(address) + ":" + port : address(settings, ADVERTISE, advertise);
         Path standard = dataDir.resolve("cluster.conf");
@@ -66,7 +73,7 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
         } else if (!file.isEmpty() || Files.exists(standard)) {
             lookup = filed(settings, file.isEmpty() ? standard.toString() : file, own, port);
         } else {
-            return new ClusterSettings(name, null, own, secret);
+            return new ClusterSettings(name, null, own, secret, false);
         }
         if (secret.length() < SECRET_LENGTH_MIN) {
             throw settings.refusal(
@@ -74,7 +81,7 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
                     secret.isEmpty() ? "not set" : "***",
                     "at least " + SECRET_LENGTH_MIN + " characters, the same on every member");
         }
-        return new ClusterSettings(name, lookup, own, secret);
+        return new ClusterSettings(name, lookup, own, secret, statefulSet);
     }
 
     private static void oneOf(Settings settings, String members, String file, String dns) {
@@ -171,7 +178,12 @@ public record ClusterSettings(String name, @Nullable MemberLookup lookup, String
         }
         int port = HostPort.of(advertise).port();
         return new GroupConfig(
-                lookup, raftPort - port, new InetSocketAddress(address, raftPort), new PeerSecret(name, secret), tls);
+                lookup,
+                raftPort - port,
+                new InetSocketAddress(address, raftPort),
+                new PeerSecret(name, secret),
+                tls,
+                statefulSet);
     }
 
     /** Returns this node, as others see it. */

@@ -224,4 +224,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         }
         return sum;
     }
+
+    /** Deletes the snapshot in the data directory of a stopped node. */
+    public static void delete(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(FILE));
+        Files.deleteIfExists(directory.resolve(RENEWAL));
+    }
 }

@@ -33,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class LogFixture implements AutoCloseable {
     final PersistentStore store = new PersistentStore();
     final List<PersistentChange> changes = new CopyOnWriteArrayList<>();
     final List<String> unusable = new CopyOnWriteArrayList<>();
+    final AtomicLong skippedNanos = new AtomicLong();
     final RaftLog log;
     CompletableFuture<@Nullable Void> started = new CompletableFuture<>();
 
@@ -62,7 +64,7 @@ final class LogFixture implements AutoCloseable {
                 new HeapShares(Runtime.getRuntime().maxMemory()).largeProposals(),
                 mark,
                 loop,
-                System::nanoTime,
+                () -> System.nanoTime() + skippedNanos.get(),
                 store,
                 first.andThen(changes::add),
                 blocking,

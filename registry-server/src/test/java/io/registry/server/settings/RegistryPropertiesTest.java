@@ -62,6 +62,7 @@ class RegistryPropertiesTest {
         expected.put("registry.cluster.file", "");
         expected.put("registry.cluster.dns", "");
         expected.put("registry.cluster.expect", "0");
+        expected.put("registry.cluster.stateful-set", "false");
         expected.put("registry.cluster.advertise", "");
         expected.put("registry.cluster.secret", "");
         expected.put("registry.connection.setup-timeout", "15s");
@@ -330,6 +331,7 @@ class RegistryPropertiesTest {
             registry.cluster.members       | a:1,b:2 | registry.cluster.advertise: 127.0.0.1:8848 (expected: this node's own address, as registry.cluster.members has it: [a:1, b:2])
             registry.cluster.advertise     | here    | registry.cluster.advertise: here (expected: host:port; from properties)
             registry.cluster.dns           | n:1     | registry.cluster.expect: not set (expected: 2..9, the number of nodes to wait for before a cluster is founded)
+            registry.cluster.stateful-set  | true    | registry.cluster.stateful-set: true (expected: only with a registry.cluster.dns that gives the names of pods; from properties)
             registry.cluster.expect        | 3       | registry.cluster.expect: 3 (expected: not set without registry.cluster.dns; from properties)
             registry.cluster.file          | no/such | registry.cluster.file: no/such: java.nio.file.NoSuchFileException: no/such (expected: a file that can be read)
             registry.cluster.members       | 127.0.0.1:8848,b:2 | registry.cluster.secret: not set (expected: at least 16 characters, the same on every member)

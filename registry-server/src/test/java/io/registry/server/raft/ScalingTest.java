@@ -1,0 +1,258 @@
+package io.registry.server.raft;
+
+import static io.registry.server.raft.GroupFixture.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberLookup;
+import io.registry.server.storage.NodeIdentity;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Raft logs that start and stop as the pods of a StatefulSet do. {@code KubernetesIT} has whole servers. */
+@Tag("slow")
+class ScalingTest {
+
+    private record Pod(NodeIdentity identity, LogFixture fixture) {}
+
+    private final List<Integer> ports =
+            Stream.generate(Ports::free).limit(9).sorted().toList();
+    private final Map<Integer, Pod> pods = new ConcurrentHashMap<>();
+    private volatile int replicas;
+    private int writes;
+
+    @TempDir
+    private Path volumes;
+
+    @AfterEach
+    void stopAll() {
+        pods.keySet().forEach(this::kill);
+    }
+
+    @Test
+    void halfOfTheMembersLeaveAtOnceAndReturnOnTheirVolumes() throws IOException {
+        scale(3);
+        scale(6);
+        awaitMembers(6);
+        Path backup = Files.writeString(volumes.resolve("3/backup"), "not the node's");
+
+        scale(3);
+        awaitMembers(3);
+
+        scale(4);
+        awaitMembers(4);
+        assertThat(backup).exists();
+
+        List<ClusterMember> before = members(0);
+        terminate(3);
+        start(3);
+        awaitMembers(4);
+        assertThat(members(0)).as("after a restart").isEqualTo(before);
+    }
+
+    @Test
+    @Tag("long")
+    void nineBecomeThreeWhileOneOfThoseIsDownAndAnotherPodLeads() throws IOException {
+        scale(9);
+        if (!log(8).leads()) {
+            leader().log.member().transferLeadership(List.of(pod(8).identity().id()));
+        }
+        kill(1);
+
+        scale(3);
+
+        awaitMembers(3);
+    }
+
+    @Test
+    @Tag("long")
+    void podsThatStopOneAfterAnotherKeepTheMajority() {
+        scale(7);
+
+        for (int ordinal : List.of(3, 6, 4, 5)) {
+            terminate(ordinal);
+            awaitSilent();
+        }
+
+        awaitMembers(3);
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatWasDownLearnsOfItsRemovalAndJoinsAtItsNextStart() {
+        scale(5);
+        kill(4);
+        awaitSilent();
+        scale(3);
+        awaitMembers(3);
+
+        scale(4);
+        replicas = 5;
+        launch(4);
+        assertThat(pod(4).fixture().started)
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withMessageContaining("was removed");
+        kill(4);
+        start(4);
+
+        awaitMembers(5);
+    }
+
+    @Test
+    @Tag("long")
+    void theLeaderRemovesASilentMemberOnlyIfItsPodIsGone() {
+        scale(5);
+        kill(3);
+        kill(4);
+        replicas = 4;
+
+        Await.until("a removal", SOON, () -> {
+            pods.values()
+                    .forEach(pod -> pod.fixture().skippedNanos.addAndGet(ScaleDown.VANISHED_AFTER.toNanos() / 100));
+            return members(0).size() < 5;
+        });
+
+        start(3);
+        awaitMembers(4);
+    }
+
+    @Test
+    @Tag("long")
+    void aClusterThatStopsAsAWholeKeepsItsMembers() {
+        scale(5);
+        List<ClusterMember> before = members(0);
+
+        scale(0);
+        scale(5);
+
+        awaitMembers(5);
+        assertThat(members(0)).isEqualTo(before);
+    }
+
+    private void scale(int wanted) {
+        int before = replicas;
+        terminate(IntStream.range(wanted, before).filter(pods::containsKey).toArray());
+        replicas = wanted;
+        start(IntStream.range(before, wanted).toArray());
+    }
+
+    private void start(int... ordinals) {
+        IntStream.of(ordinals).forEach(this::launch);
+        IntStream.of(ordinals)
+                .forEach(each -> assertThat(pod(each).fixture().started).succeedsWithin(SOON));
+    }
+
+    private void terminate(int... ordinals) {
+        IntStream.of(ordinals).forEach(each -> log(each).announceStop());
+        assertThat(CompletableFuture.allOf(IntStream.of(ordinals)
+                        .mapToObj(each -> log(each).leaveIfScaledDown().thenRunAsync(() -> kill(each)))
+                        .toArray(CompletableFuture<?>[]::new)))
+                .succeedsWithin(SOON);
+    }
+
+    /** Also checks that the cluster takes a write, and that each pod has all earlier ones. */
+    private void awaitMembers(int count) {
+        pod(0).fixture().insist(LogFixture.put(++writes));
+        pods.forEach((ordinal, pod) -> {
+            Await.until(
+                    "all writes on pod " + ordinal, SOON, () -> pod.fixture().instances() == writes);
+            assertThat(members(ordinal)).map(ClusterMember::http).containsExactlyInAnyOrderElementsOf(addresses(count));
+        });
+    }
+
+    /** Waits until a leader hears the running pods, and no others. */
+    private void awaitSilent() {
+        Await.until(
+                "stopped pods are missed",
+                SOON,
+                () -> pods.keySet().stream()
+                        .anyMatch(each -> log(each).member().followers().size() == pods.size() - 1));
+    }
+
+    private void launch(int ordinal) {
+        Path data = volumes.resolve(String.valueOf(ordinal));
+        String address = addresses(ordinal + 1).get(ordinal);
+        var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(ordinal));
+        var group = new GroupConfig(new HeadlessService(), 0, listen, GroupFixture.SECRET, null, true);
+        try {
+            RemovedMember.reset(data);
+            NodeIdentity identity = NodeIdentity.take(data, false);
+            var self = new ClusterMember(identity.id(), address, address, address);
+            var config = new RaftConfig(data.resolve("raft"), "test", self, 0, 20_000, group);
+            pods.put(ordinal, new Pod(identity, LogFixture.launch(config, identity)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void kill(int ordinal) {
+        Pod pod = pod(ordinal);
+        pods.remove(ordinal);
+        pod.fixture().close();
+        try {
+            pod.identity().close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Pod pod(int ordinal) {
+        return Objects.requireNonNull(pods.get(ordinal));
+    }
+
+    private RaftLog log(int ordinal) {
+        return pod(ordinal).fixture().log;
+    }
+
+    private LogFixture leader() {
+        return pods.values().stream()
+                .map(Pod::fixture)
+                .filter(each -> each.log.leads())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<ClusterMember> members(int ordinal) {
+        return log(ordinal).membership().members();
+    }
+
+    private List<String> addresses(int count) {
+        return ports.stream().limit(count).map(port -> "127.0.0.1:" + port).toList();
+    }
+
+    private final class HeadlessService implements MemberLookup {
+
+        @Override
+        public List<String> addresses() {
+            return ScalingTest.this.addresses(replicas);
+        }
+
+        @Override
+        public int foundingSize() {
+            return replicas;
+        }
+
+        @Override
+        public String describe() {
+            return "the headless service";
+        }
+    }
+}
