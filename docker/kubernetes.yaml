@@ -1,5 +1,5 @@
 # Made from the chart by docker/render.
-# Three nodes. Push the image to a repository of your own, create the secret, and put the image's name in:
+# Three members that require a login. Push the image to a repository of your own, create the secret, and put the image's name in:
 #   kubectl create secret generic registry --from-literal=cluster-secret="$(head -c 32 /dev/urandom | base64)" \
 #     --from-literal=admin-password="$(head -c 18 /dev/urandom | base64)"
 #   sed "s|registry.invalid/registry-server|$IMAGE|" docker/kubernetes.yaml | kubectl apply -f -
@@ -9,6 +9,10 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: registry
+  labels:
+    app: registry
+    app.kubernetes.io/instance: registry
+    app.kubernetes.io/name: registry
 spec:
   # The others are a majority.
   maxUnavailable: 1
@@ -21,7 +25,10 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: registry-members
-  labels: {app: "registry"}
+  labels:
+    app: registry
+    app.kubernetes.io/instance: registry
+    app.kubernetes.io/name: registry
 data:
   # How many pods form a new cluster. It is not in the pods' template, so that scaling restarts none of them.
   expect: "3"
@@ -31,7 +38,11 @@ apiVersion: v1
 kind: Service
 metadata:
   name: registry-peers
-  labels: {app: "registry", component: peers}
+  labels:
+    app: registry
+    app.kubernetes.io/instance: registry
+    app.kubernetes.io/name: registry
+    component: peers
 spec:
   # Headless: a name for each node, and service records that lead to all of them.
   clusterIP: None
@@ -49,7 +60,10 @@ apiVersion: v1
 kind: Service
 metadata:
   name: registry
-  labels: {app: "registry"}
+  labels:
+    app: registry
+    app.kubernetes.io/instance: registry
+    app.kubernetes.io/name: registry
 spec:
   type: ClusterIP
   # For clients: the nodes that are ready.
@@ -64,7 +78,10 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: registry
-  labels: {app: "registry"}
+  labels:
+    app: registry
+    app.kubernetes.io/instance: registry
+    app.kubernetes.io/name: registry
 spec:
   serviceName: registry-peers
   replicas: 3
@@ -77,16 +94,22 @@ spec:
     matchLabels: {app: "registry"}
   template:
     metadata:
-      labels: {app: "registry"}
+      labels:
+        app: registry
+        app.kubernetes.io/instance: registry
+        app.kubernetes.io/name: registry
     spec:
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 40
+      automountServiceAccountToken: false
+      # To move the clients and, in a scale-down, to leave the cluster.
+      terminationGracePeriodSeconds: 70
       securityContext:
+        fsGroup: 10001
+        runAsGroup: 10001
         runAsNonRoot: true
         runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        seccompProfile: {type: RuntimeDefault}
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -111,13 +134,16 @@ spec:
               valueFrom: {configMapKeyRef: {name: registry-members, key: expect}}
             - name: REGISTRY_CLUSTER_EXPECT
               value: $(MEMBERS_EXPECTED)
+            # Members join and leave as the number of replicas changes.
+            - name: REGISTRY_CLUSTER_STATEFUL_SET
+              value: "true"
             # As the service records have it, and the same after a restart.
             - name: REGISTRY_CLUSTER_ADVERTISE
               value: $(POD_NAME).registry-peers.$(POD_NAMESPACE).svc.cluster.local:8848
             - name: REGISTRY_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: "registry", key: cluster-secret}}
             - name: REGISTRY_ACCESS_MODE
-              value: open
+              value: required
             - name: REGISTRY_ACCESS_ADMIN_PASSWORD
               valueFrom: {secretKeyRef: {name: "registry", key: admin-password, optional: true}}
           ports:
@@ -147,9 +173,15 @@ spec:
               memory: 768Mi
           securityContext:
             allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           volumeMounts:
             - {name: data, mountPath: /data}
+            - {name: registry-tmp, mountPath: /tmp}
+      volumes:
+        - {name: registry-tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -5,7 +5,7 @@ image: registry.invalid/registry-server
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 1 for a standalone server, or 3 to 9 for a cluster. A change needs bin/resize; see docs/kubernetes.md#scaling.
+# 1 for a standalone server, or 3 to 9 for a cluster. The members follow a change; see docs/kubernetes.md#scaling.
 replicas: 3
 clusterDomain: cluster.local
 
@@ -53,6 +53,34 @@ service:
   type: ClusterIP
   annotations: {}
 
+# For the console and the HTTP API; gRPC clients need the service. With tls.http, tell the controller to use HTTPS.
+ingress:
+  enabled: false
+  className: ""
+  annotations: {}
+  # Host names
+  hosts: []
+  # As in an Ingress: [{secretName: …, hosts: […]}]
+  tls: []
+
+# Opens the ports between members only to members, and the others only to clients. Outgoing traffic is not restricted.
+networkPolicy:
+  enabled: false
+  # As "from" in a NetworkPolicy; include Prometheus and the ingress controller. Empty for all pods of the namespace.
+  clients: []
+
+# The pods never get its API token. Without a name they use the namespace's default, or the created one.
+serviceAccountName: ""
+serviceAccount:
+  create: false
+  annotations: {}
+
+# Each field replaces its default, and "" removes it, as for platforms that assign runAsUser, runAsGroup and fsGroup.
+# Defaults: those three are 10001, runAsNonRoot, and the seccomp profile RuntimeDefault.
+podSecurityContext: {}
+# The same for the container. Defaults: readOnlyRootFilesystem, no privilege escalation, no capabilities.
+securityContext: {}
+
 # Lets Kubernetes evict only one member at a time.
 disruptionBudget:
   enabled: true
@@ -73,10 +101,16 @@ settings: {}
 # Variables in the form of Kubernetes, for settings that are secret.
 env: []
 
+# Only /data, /tmp and these are writable.
 volumes: []
 volumeMounts: []
+# For the pods and all objects of the chart.
+commonLabels: {}
+podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
+schedulerName: ""
+runtimeClassName: ""
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []

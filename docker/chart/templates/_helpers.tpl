@@ -1,3 +1,26 @@
+{{/* An upgrade with --reuse-values brings no defaults for values that the earlier chart lacked, so those may be missing. */}}
+
+{{/* Takes a list: the root, then further labels. */}}
+{{- define "registry.labels" -}}
+{{- $root := first . }}
+{{- $labels := dict "app" $root.Release.Name }}
+{{- range append (rest .) $root.Values.commonLabels }}{{ $labels = merge $labels (. | default dict) }}{{ end }}
+{{- merge $labels (dict "app.kubernetes.io/name" "registry" "app.kubernetes.io/instance" $root.Release.Name) | toYaml }}
+{{- end }}
+
+{{/* Takes a list: default fields as YAML, and fields that replace them. An empty one removes its default. */}}
+{{- define "registry.overlay" -}}
+{{- $fields := first . | fromYaml }}
+{{- range $name, $value := last . }}
+{{- if has (toJson $value) (list `""` "null") }}{{ $fields = omit $fields $name }}{{ else }}{{ $fields = set $fields $name $value }}{{ end }}
+{{- end }}
+{{- toYaml $fields }}
+{{- end }}
+
+{{- define "registry.serviceAccount" -}}
+{{- if .Values.serviceAccountName }}{{ .Values.serviceAccountName }}{{ else if (.Values.serviceAccount).create }}{{ .Release.Name }}{{ end }}
+{{- end }}
+
 {{/* Empty for a standalone server. */}}
 {{- define "registry.clustered" -}}
 {{- if gt (int .Values.replicas) 1 }}true{{ end }}
@@ -41,13 +64,44 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- if regexMatch "(?i)(secret|password|token.?keys)$" $name }}
 {{- fail (printf "settings: %s (expected: in env, from a Secret; settings are visible to all who may list pods)" $name) }}
 {{- end }}
-{{- if regexMatch "^(server\\.(port|address)|registry\\.(data-dir|access\\.mode|cluster\\.(members|file|dns|expect|advertise)|tls\\.(http|grpc|cluster|client-auth)|(raft|dns|eureka)\\.port|dns\\.namespaces|grpc\\..*-port))$" $name }}
+{{- if regexMatch "^(server\\.(port|address)|registry\\.(data-dir|access\\.mode|cluster\\.(members|file|dns|expect|advertise|stateful-set)|tls\\.(http|grpc|cluster|client-auth)|(raft|dns|eureka)\\.port|dns\\.namespaces|grpc\\..*-port))$" $name }}
 {{- fail (printf "settings: %s (expected: not set; the chart sets it from its other values)" $name) }}
+{{- end }}
+{{- end }}
+{{- range $value := list "commonLabels" "podLabels" }}
+{{- if hasKey (get $.Values $value | default dict) "app" }}
+{{- fail (printf "%s: app (expected: other labels; this one selects the pods)" $value) }}
 {{- end }}
 {{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- if and .spec.replicas (ne (eq (int .spec.replicas) 1) (eq (int $.Values.replicas) 1)) }}
 {{- fail (printf "replicas: %v, now %v (expected: a new release and a restored backup, to change between a standalone server and a cluster)" $.Values.replicas .spec.replicas) }}
 {{- end }}
+{{- if lt (int $.Values.replicas) (int .spec.replicas) }}{{ include "registry.checkScaleDown" (dict "root" $ "now" (int .spec.replicas)) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses a scale-down that would cost a running cluster its majority. */}}
+{{- define "registry.checkScaleDown" -}}
+{{- $release := .root.Release }}
+{{- $wanted := int .root.Values.replicas }}
+{{- $staying := 0 }}
+{{- $leaving := 0 }}
+{{- range $ordinal := until .now }}
+  {{- $pod := lookup "v1" "Pod" $release.Namespace (printf "%s-%d" $release.Name $ordinal) }}
+  {{- range ($pod.status).conditions }}
+    {{- if and (eq .type "Ready") (eq .status "True") }}
+      {{- if lt $ordinal $wanted }}
+        {{- $staying = add1 $staying }}
+      {{- else if contains "REGISTRY_CLUSTER_STATEFUL_SET" (toJson $pod.spec.containers) }}
+        {{- $leaving = add1 $leaving }}
+      {{- else }}
+        {{- fail (printf "replicas: %d, but %s is of an earlier chart and would stay a member (expected: an upgrade with %d replicas first)" $wanted $pod.metadata.name $.now) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if and $leaving (le $staying (div $wanted 2)) }}
+{{- fail (printf "replicas: %d, with %d of those pods ready (expected: at least %d, a majority)" $wanted $staying (add1 (div $wanted 2))) }}
 {{- end }}
 {{- end }}

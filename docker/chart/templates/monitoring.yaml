@@ -8,7 +8,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- merge (dict "app" .Release.Name) .Values.serviceMonitor.labels | toYaml | nindent 4 }}
+  labels: {{- include "registry.labels" (list . .Values.serviceMonitor.labels) | nindent 4 }}
 spec:
   # This service has the members that are not ready, too.
   selector:
@@ -29,7 +29,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- merge (dict "app" .Release.Name) .Values.alerts.labels | toYaml | nindent 4 }}
+  labels: {{- include "registry.labels" (list . .Values.alerts.labels) | nindent 4 }}
 spec:
   groups: {{- (.Files.Get "alerts.yml" | fromYaml).groups | required "alerts.yml: no rules (expected: a copy of docs/alerts.yml)" | toYaml | nindent 4 }}
 {{- end }}

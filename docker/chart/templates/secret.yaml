@@ -4,7 +4,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ .Release.Name }}
-  labels: {app: {{ quote .Release.Name }}}
+  labels: {{- include "registry.labels" (list .) | nindent 4 }}
   annotations:
     # The volumes outlive the release, and with them the administrator's password.
     helm.sh/resource-policy: keep

@@ -2,7 +2,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-peers
-  labels: {app: {{ quote .Release.Name }}, component: peers}
+  labels: {{- include "registry.labels" (list . (dict "component" "peers")) | nindent 4 }}
 spec:
   # Headless: a name for each node, and service records that lead to all of them.
   clusterIP: None
@@ -19,7 +19,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
-  labels: {app: {{ quote .Release.Name }}}
+  labels: {{- include "registry.labels" (list .) | nindent 4 }}
   {{- with .Values.service.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}

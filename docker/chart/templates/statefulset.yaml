@@ -3,12 +3,14 @@
 {{- $clustered := include "registry.clustered" . }}
 {{- $domain := printf "%s-peers.$(POD_NAMESPACE).svc.%s" $name .Values.clusterDomain }}
 {{- $secret := .Values.existingSecret | default $name }}
-{{- $tls := .Values.tls -}}
+{{- $tls := .Values.tls }}
+{{- $needsTmp := true }}
+{{- range .Values.volumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}{{ $needsTmp = false }}{{ end }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  labels: {app: {{ quote $name }}}
+  labels: {{- include "registry.labels" (list .) | nindent 4 }}
 spec:
   serviceName: {{ $name }}-peers
   replicas: {{ .Values.replicas }}
@@ -21,20 +23,20 @@ spec:
     matchLabels: {app: {{ quote $name }}}
   template:
     metadata:
-      labels: {app: {{ quote $name }}}
+      labels: {{- include "registry.labels" (list . .Values.podLabels) | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 40
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        seccompProfile: {type: RuntimeDefault}
-      {{- range $field := list "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
+      automountServiceAccountToken: false
+      {{- with include "registry.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
+      # To move the clients and, in a scale-down, to leave the cluster.
+      terminationGracePeriodSeconds: 70
+      securityContext: {{- include "registry.overlay" (list "{runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}" .Values.podSecurityContext) | nindent 8 }}
+      {{- range $field := list "imagePullSecrets" "priorityClassName" "schedulerName" "runtimeClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" "affinity" }}
       {{- with get $.Values $field }}{{ dict $field . | toYaml | nindent 6 }}{{ end }}
       {{- end }}
       {{- if not .Values.affinity }}
@@ -71,6 +73,9 @@ spec:
               valueFrom: {configMapKeyRef: {name: {{ $name }}-members, key: expect}}
             - name: REGISTRY_CLUSTER_EXPECT
               value: $(MEMBERS_EXPECTED)
+            # Members join and leave as the number of replicas changes.
+            - name: REGISTRY_CLUSTER_STATEFUL_SET
+              value: "true"
             # As the service records have it, and the same after a restart.
             - name: REGISTRY_CLUSTER_ADVERTISE
               value: $(POD_NAME).{{ $domain }}:8848
@@ -126,23 +131,25 @@ spec:
             timeoutSeconds: 2
             failureThreshold: 2
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities: {drop: [ALL]}
+          securityContext: {{- include "registry.overlay" (list "{allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}" .Values.securityContext) | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /data}
             {{- if $tls.secret }}
             - {name: tls, mountPath: /tls, readOnly: true}
             {{- end }}
             {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
-      {{- if or $tls.secret .Values.volumes }}
+            {{- if $needsTmp }}
+            - {name: registry-tmp, mountPath: /tmp}
+            {{- end }}
       volumes:
         {{- if $tls.secret }}
         - name: tls
           secret: {secretName: {{ quote $tls.secret }}}
         {{- end }}
         {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
-      {{- end }}
+        {{- if $needsTmp }}
+        - {name: registry-tmp, emptyDir: {}}
+        {{- end }}
   volumeClaimTemplates:
     - metadata:
         name: data

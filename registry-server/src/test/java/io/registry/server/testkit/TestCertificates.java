@@ -86,15 +86,16 @@ public final class TestCertificates {
      * @param algorithm the kind, as keytool has it after {@code -keyalg}, and the options that go with it
      */
     public Pair issue(String name, String... algorithm) {
-        generate(
-                name,
-                algorithm,
-                "-signer",
-                AUTHORITY,
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "san=ip:127.0.0.1,dns:localhost");
+        return sign(name, algorithm, "ip:127.0.0.1,dns:localhost");
+    }
+
+    /** Makes a certificate for a host name, which may begin with a wildcard. */
+    public Pair issueFor(String host) {
+        return sign("host", ELLIPTIC, "dns:" + host);
+    }
+
+    private Pair sign(String name, String[] algorithm, String alternativeNames) {
+        generate(name, algorithm, "-signer", AUTHORITY, "-dname", "CN=" + name, "-ext", "san=" + alternativeNames);
         return write(name);
     }
 

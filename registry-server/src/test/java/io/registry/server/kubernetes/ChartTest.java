@@ -1,9 +1,8 @@
-package io.registry.server.boot;
+package io.registry.server.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import io.registry.server.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,10 +44,7 @@ class ChartTest {
 
     @BeforeAll
     static void needsHelm() {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator))
-                        .anyMatch(each -> Files.isExecutable(Path.of(each, "helm"))),
-                "helm is not on the path");
+        Program.assume("helm");
     }
 
     @Test
@@ -135,6 +130,47 @@ class ChartTest {
         assertThat(run.documents()).map(each -> at(each, "kind")).doesNotContain("Secret");
     }
 
+    @Test
+    void aPackagedCopyHasTheAlertRules() throws Exception {
+        Path copy = directory.resolve("copy");
+        assertThat(run("cp", "-R", CHART, copy.toString()).status()).isZero();
+        assertThat(run("helm", "package", copy.toString(), "--version=9.9.9", "--destination=" + directory)
+                        .err())
+                .isEmpty();
+
+        Run run = run("helm", "template", "shop", directory + "/registry-9.9.9.tgz", "--set=alerts.enabled=true");
+
+        assertThat(at(run.the("PrometheusRule"), "spec").toString()).contains("registry_ready");
+    }
+
+    @Test
+    void securityContextsChangeFieldByField() throws Exception {
+        Run run = template("""
+                podSecurityContext: {runAsUser: "", runAsGroup: null, fsGroup: 0}
+                securityContext: {readOnlyRootFilesystem: false}
+                """);
+
+        Object pod = at(run.the("StatefulSet"), "spec", "template", "spec");
+        assertThat(at(pod, "securityContext"))
+                .hasToString("{fsGroup=0, runAsNonRoot=true, seccompProfile={type=RuntimeDefault}}");
+        assertThat(at(pod, "containers", 0, "securityContext"))
+                .hasToString(
+                        "{allowPrivilegeEscalation=false, capabilities={drop=[ALL]}, readOnlyRootFilesystem=false}");
+    }
+
+    @Test
+    void theNetworkPolicyKeepsClientsFromThePortsOfMembers() throws Exception {
+        Run run = template("{networkPolicy: {enabled: true}, dns: {port: 8600, namespaces: [public]}}");
+
+        assertThat(at(run.the("NetworkPolicy"), "spec", "ingress"))
+                .isEqualTo(parse("""
+                - from: [{podSelector: {matchLabels: {app: shop}}}]
+                  ports: [{port: 8848}, {port: 7848}, {port: 9849}]
+                - from: [{podSelector: {}}]
+                  ports: [{port: 8848}, {port: 9848}, {port: 8600, protocol: UDP}, {port: 8600, protocol: TCP}]
+                """).get(0));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             replicas: 2                                | replicas
@@ -142,6 +178,8 @@ class ChartTest {
             tls: {secret: pem, clientAuth: true}       | tls.clientAuth: true (expected:
             settings: {registry.access.tokenKeys: a}   | settings: registry.access.tokenKeys (expected: in env
             settings: {server.port: 80}                | settings: server.port (expected: not set
+            podLabels: {app: mine}                     | podLabels: app (expected:
+            ingress: {enabled: true}                   | ingress.hosts: not set
             dns: {port: 8600}                          | dns.namespaces: not set
             serviceMonitor: {enabled: true}            | metrics need a login
             """)

@@ -1,0 +1,117 @@
+package io.registry.server.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/** What a real API server says to the chart under Pod Security {@code restricted}. No pod runs. */
+class ChartInstallIT {
+
+    @AutoClose
+    private static ControlPlane plane;
+
+    private static Host host;
+
+    @BeforeAll
+    static void start() throws IOException {
+        plane = ControlPlane.assume();
+        host = plane.host;
+    }
+
+    @Test
+    void thePlainManifestIsAdmittedAndRequiresALogin() {
+        host.run("kubectl apply --validate=strict --warnings-as-errors -f docker/kubernetes.yaml");
+
+        assertThat(pod("registry-2").at("/spec/containers/0/env").toString())
+                .contains("{\"name\":\"REGISTRY_ACCESS_MODE\",\"value\":\"required\"}");
+    }
+
+    @Test
+    void theValuesOfAPlatformAreAdmittedAndThePodGetsNoToken() {
+        host.write("platform.yaml", """
+                commonLabels: {team: shop}
+                podLabels: {tier: base}
+                serviceAccount: {create: true, annotations: {role: none}}
+                podSecurityContext: {runAsUser: 20000}
+                schedulerName: packing
+                tolerations: [{key: base, operator: Exists}]
+                tls: {secret: pem}
+                dns: {port: 8600, namespaces: [public]}
+                eureka: {port: 8761}
+                networkPolicy: {enabled: true, clients: [{namespaceSelector: {}}]}
+                ingress: {enabled: true, className: edge, hosts: [registry.example.com], tls: [{secretName: edge}]}
+                """);
+
+        String made = host.run(
+                "helm template shop docker/chart -f platform.yaml | kubectl create --validate=strict --warnings-as-errors -o name -f -");
+
+        assertThat(host.run("kubectl get -l team=shop -o name sa,secret,cm,svc,sts,pdb,ing,netpol")
+                        .lines())
+                .hasSize(9)
+                .containsExactlyInAnyOrderElementsOf(made.lines().toList());
+        JsonNode pod = pod("shop-0");
+        assertThat(pod.at("/metadata/labels").propertyNames()).contains("team", "tier");
+        assertThat(pod.at("/spec/serviceAccountName").asString()).isEqualTo("shop");
+        assertThat(pod.at("/spec/schedulerName").asString()).isEqualTo("packing");
+        assertThat(pod.at("/spec/containers/0/securityContext/readOnlyRootFilesystem")
+                        .asBoolean())
+                .isTrue();
+        assertThat(pod.findValuesAsString("mountPath")).containsExactly("/data", "/tls", "/tmp");
+    }
+
+    @Test
+    void refusesAScaleDownThatLeavesNoMajority() {
+        host.run("helm install five docker/chart --set replicas=5");
+        ready("five-2", "five-3", "five-4");
+
+        assertRefused("five --set replicas=1", "between a standalone server and a cluster");
+        assertRefused("five --set replicas=3", "with 1 of those pods ready (expected: at least 2, a majority)");
+
+        ready("five-0");
+        host.run("helm upgrade five docker/chart --set replicas=3");
+    }
+
+    @Test
+    void upgradesTheReleasedChartWithItsValuesAndRollsBack() {
+        Host.Result archive = host.attempt("git -C '" + Path.of("..").toAbsolutePath()
+                + "' archive --prefix=released/ dd614fd5 docker/chart docs/alerts.yml >released.tar");
+        assumeTrue(archive.status() == 0, archive.output());
+        host.write(
+                "old.yaml",
+                "{replicas: 5, volumes: [{name: tmp, emptyDir: {}}], volumeMounts: [{name: tmp, mountPath: /tmp}]}");
+        host.run("tar -xf released.tar; helm install old released/docker/chart -f old.yaml");
+        String password = plane.secret("old", "admin-password");
+        ready("old-0", "old-1", "old-4");
+
+        assertRefused("old --set replicas=3", "old-4 is of an earlier chart");
+        assertThat(host.run("helm upgrade old docker/chart --reuse-values")).doesNotContain("PodSecurity");
+
+        assertThat(plane.secret("old", "admin-password")).isEqualTo(password);
+        host.run("helm rollback old");
+    }
+
+    private static void assertRefused(String upgrade, String message) {
+        Host.Result result = host.attempt("helm upgrade --reuse-values " + upgrade + " docker/chart");
+
+        assertThat(result.output()).contains(message);
+        assertThat(result.status()).isNotZero();
+    }
+
+    private static void ready(String... pods) {
+        for (String pod : pods) {
+            plane.await("pods/" + pod);
+            plane.setReady(pod, true);
+        }
+    }
+
+    private static JsonNode pod(String name) {
+        plane.await("pods/" + name);
+        return plane.get("pods/" + name);
+    }
+}
