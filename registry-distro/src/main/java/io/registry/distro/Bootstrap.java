@@ -89,6 +89,11 @@ final class Bootstrap<D> {
         return state;
     }
 
+    /** Whether the first load has time left. */
+    boolean mayWait(long nowMillis) {
+        return !reloading && nowMillis - startMillis < deadlineMillis;
+    }
+
     /** Returns the saved records once, when it is time to restore them; none if a peer is settled. */
     Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allPeersSeen, boolean settledPeer) {
         if (decided || !(settledPeer || allPeersSeen || hasWaited(nowMillis))) {

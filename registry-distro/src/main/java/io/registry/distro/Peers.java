@@ -447,6 +447,9 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             return;
         }
         List<Member> snapshots = members.snapshots(now());
+        if (bootstrap.mayWait(now()) && snapshots.stream().anyMatch(this::livesUnheard)) {
+            return;
+        }
         boolean allPeersSeen = snapshots.stream().allMatch(this::isSeenSinceLoading);
         if (!allPeersSeen && bootstrap.givesUpNow(now())) {
             loadAgain();
@@ -463,6 +466,11 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             listener.ready();
             members.others().forEach(this::sendDigest);
         }
+    }
+
+    /** After a restart at another IP address, peers send to the former one until their DNS caches expire. */
+    private boolean livesUnheard(Member member) {
+        return !member.up() && node.ports().transport().isConnected(member.id());
     }
 
     /** A member that was down before the pause is not awaited. */

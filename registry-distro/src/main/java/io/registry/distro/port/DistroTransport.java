@@ -16,4 +16,9 @@ import io.registry.distro.model.NodeId;
 public interface DistroTransport<K, D> {
 
     void send(NodeId peer, DistroMessage<K, D> message);
+
+    /** Returns whether a peer is known to accept messages, which shows that it lives even if none comes back. */
+    default boolean isConnected(NodeId peer) {
+        return false;
+    }
 }

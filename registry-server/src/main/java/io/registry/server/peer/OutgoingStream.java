@@ -57,6 +57,11 @@ final class OutgoingStream {
         this.calls = new OutgoingCalls(peer, port.config().limits().callsMax(), port.thread(), counters);
     }
 
+    /** Thread-safe. */
+    boolean isUp() {
+        return counters.isUp();
+    }
+
     /** Queues a message, or drops it if the stream is down or the queue is full. */
     void send(DistroMessage<ServiceKey, ClientData> message) {
         if (!counters.isUp()) {

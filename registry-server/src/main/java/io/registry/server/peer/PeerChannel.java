@@ -144,6 +144,12 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
     }
 
     @Override
+    public boolean isConnected(NodeId peer) {
+        OutgoingStream stream = outgoing.get(peer);
+        return stream != null && stream.isUp();
+    }
+
+    @Override
     public CompletableFuture<byte[]> ask(NodeId peer, byte[] command, Duration deadline) {
         OutgoingStream stream = outgoing.get(peer);
         if (stream == null) {
