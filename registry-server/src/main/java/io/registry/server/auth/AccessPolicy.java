@@ -165,18 +165,17 @@ public final class AccessPolicy {
     private Authenticator.Identity identify(Attempt attempt, Rule rule) {
         Credentials credentials = attempt.credentials();
         AccessConfig.Login login = login(rule);
-        if (login == AccessConfig.Login.OPEN) {
-            // A token identifies the caller even if no login is required. Passwords are too expensive to check for
-            // that.
-            return rule.need() == Rule.Need.NOTHING || credentials.token() == null
-                    ? Authenticator.Identity.of(Principal.ANONYMOUS)
-                    : authenticator.identify(Credentials.of(credentials.token(), credentials.address()));
+        boolean open = login == AccessConfig.Login.OPEN;
+        if (open && (rule.need() == Rule.Need.NOTHING || credentials.token() == null)) {
+            return Authenticator.Identity.of(Principal.ANONYMOUS);
         }
         try {
-            return authenticator.identify(credentials);
+            // A token identifies the caller even if no login is required, but nothing is worth waiting for then.
+            return authenticator.identify(
+                    open ? Credentials.of(credentials.token(), credentials.address()) : credentials);
         } catch (RegistryException e) {
-            if (login == AccessConfig.Login.REPORT) {
-                // Report mode also admits a call whose password cannot be checked right now.
+            if (login != AccessConfig.Login.REQUIRED) {
+                // These modes also admit a call whose credentials cannot be checked right now.
                 return Authenticator.Identity.unknown(String.valueOf(e.getMessage()));
             }
             denyIfLimited(attempt, e.code());

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies callers by their credentials.
  *
- * <p><b>Threading</b>: thread-safe. Checking a token is quick. Checking a password can block for tenths of a second and
- * must not run on the loop.
+ * <p><b>Threading</b>: thread-safe. Checking a token blocks only with {@link Credentials#mayBlock}. Checking a password
+ * can block for seconds and must not run on the loop.
  */
 @FunctionalInterface
 public interface Authenticator {
@@ -15,7 +15,7 @@ public interface Authenticator {
      * Identifies a caller.
      *
      * @throws io.registry.api.error.RegistryException {@code OVER_LIMIT} after too many wrong passwords, {@code
-     *     OVERLOADED} if too many checks are in progress
+     *     OVERLOADED} if too many checks are in progress, {@code NOT_READY} if a {@link LoginSource} cannot be asked
      */
     Identity identify(Credentials credentials);
 

@@ -1,19 +1,12 @@
 package io.registry.server.auth;
 
-import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.LoginLimits.Caller;
+import io.registry.server.auth.LoginLimits.Charge;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentStore;
-import java.time.Duration;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,14 +14,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Authenticates callers by token or password. A wrong password and an unknown user get the same error at the same cost.
- * Failed logins are rate-limited by network and by user name.
+ * A password that no local user has goes to the {@link LoginSource} that takes passwords, if there is one.
  *
- * <p>A verified password needs no comparison, but it is subject to the limits: otherwise a blocked caller could go on
- * guessing, and tell the right password by its response.
+ * <p>A verified password needs no comparison, but it is subject to the {@link LoginLimits}: otherwise a blocked caller
+ * could go on guessing, and tell the right password by its response.
  *
- * <p>Two rules keep the failures of others from locking a user out. A user has a separate, generous limit for each
- * network they have logged in from. Repeating one wrong password, as a misconfigured process does, costs a single
- * attempt.
+ * <p>Repeating one wrong password, as a misconfigured process does, costs a single attempt.
  *
  * <p><b>Threading</b>: see {@link Authenticator}.
  */
@@ -51,9 +42,6 @@ public final class Logins implements Authenticator {
     private static final int NAME_MAX = 256;
     private static final int SALT_BYTES = 16;
 
-    /** Limits the callers that wait for another caller's check; each holds an HTTP thread. */
-    private static final int WAITING_MAX = 64;
-
     /** A comparison is repeated if the user was loaded, created or changed while it ran. */
     private static final int ROUNDS_MAX = 3;
 
@@ -65,17 +53,9 @@ public final class Logins implements Authenticator {
     private final Tokens tokens;
     private final String salt;
 
-    /** The tightest limit. An attacker on one network reaches it before exhausting the user's limit. */
-    private final LoginRateLimiter byBoth;
-
-    private final LoginRateLimiter byAddress;
-    private final LoginRateLimiter byName;
-
-    /** Replaces the other limits for a user on a network they have logged in from. */
-    private final LoginRateLimiter byKnown;
-
-    /** Limits the comparisons on such a network. Beyond it, only a verified password is accepted. */
-    private final LoginRateLimiter comparisons;
+    private final LoginLimits limits;
+    private final ExternalLogins external;
+    private final ExternalPasswords externalPasswords;
 
     /** Maps the salted digest of a name and password to the stored hash that they matched. */
     private final VerifiedCache<String, String> verified = new VerifiedCache<>(CACHED_MAX);
@@ -86,34 +66,33 @@ public final class Logins implements Authenticator {
     /** Maps a network and digest that have used an attempt to the stored hash of that time. */
     private final VerifiedCache<String, String> charged = new VerifiedCache<>(CACHED_MAX);
 
-    /** The pairs of network and user with a successful login. */
-    private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(CACHED_MAX);
-
     /** The pairs of network and user whose failure has been logged. */
     private final VerifiedCache<String, Boolean> loggedFailures = new VerifiedCache<>(CACHED_MAX);
 
-    /** Running password checks, by digest. */
-    private final ConcurrentMap<String, CompletableFuture<@Nullable Void>> inProgress = new ConcurrentHashMap<>();
+    private final SharedChecks<Boolean> checks =
+            new SharedChecks<>(64, "too many logins are in progress, please try again later!");
 
-    private final Semaphore waiting = new Semaphore(WAITING_MAX);
-
-    public Logins(PersistentStore store, Passwords passwords, Tokens tokens, Secrets secrets, LongSupplier nanos) {
+    public Logins(
+            PersistentStore store,
+            Passwords passwords,
+            Tokens tokens,
+            ExternalLogins external,
+            Secrets secrets,
+            LongSupplier nanos) {
         this.store = store;
         this.passwords = passwords;
         this.tokens = tokens;
         this.salt = HexFormat.of().formatHex(secrets.bytes(SALT_BYTES));
-        this.byBoth = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
-        this.byAddress = new LoginRateLimiter(10_000, 50, Duration.ofSeconds(1), nanos);
-        this.byName = new LoginRateLimiter(10_000, 100, Duration.ofSeconds(1), nanos);
-        this.byKnown = new LoginRateLimiter(10_000, 1_000, Duration.ofSeconds(1), nanos);
-        this.comparisons = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
+        this.limits = new LoginLimits(nanos);
+        this.external = external;
+        this.externalPasswords = new ExternalPasswords(store, external, this::spendComparison, nanos);
     }
 
     @Override
     public Identity identify(Credentials credentials) {
         String token = credentials.token();
         if (token != null) {
-            return tokens.check(token);
+            return external.check(token, tokens, credentials.mayBlock());
         }
         String user = credentials.user();
         String password = credentials.password();
@@ -124,33 +103,54 @@ public final class Logins implements Authenticator {
         if (byToken != null) {
             return byToken;
         }
-        Account account = account(user, password, credentials.address());
+        Account account = account(user, password, credentials.address(), false);
         return account == null ? Identity.unknown(WRONG_LOGIN) : Identity.of(Principal.user(account.name()));
     }
 
     /**
-     * Returns the user with this name and password, or null.
+     * Returns the user with this name and password, or null. A source is asked anew, so the roles are current.
      *
      * @throws RegistryException {@code OVER_LIMIT} after too many failures, {@code OVERLOADED} if too many checks are
-     *     in progress
+     *     in progress, {@code NOT_READY} if the source cannot be asked
      */
     public @Nullable Account account(String user, String password, String address) {
-        Source source = new Source(CallerNetworks.of(address), truncate(user));
-        Account account = find(user, password, source);
+        return account(user, password, address, true);
+    }
+
+    private @Nullable Account account(String user, String password, String address, boolean fresh) {
+        Caller caller = new Caller(CallerNetworks.of(address), truncate(user));
+        String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
+        LoginSource source = user.length() > NAME_MAX ? null : external.passwordSource();
+        Account account = source == null || present(user) != null ? find(user, password, caller, digest) : null;
+        String reason = "";
+        if (account == null && source != null) {
+            ExternalPasswords.Request request = new ExternalPasswords.Request(user, password, digest, caller.network());
+            ExternalPasswords.Verdict verdict = externalPasswords.check(source, request, fresh);
+            account = verdict.account();
+            reason = " " + source.name() + "=" + verdict.reason();
+        }
         if (account == null) {
-            logFailure(user, address, source);
+            logFailure(user, address, caller, reason);
         }
         return account;
     }
 
+    /** Makes a refusal by the source take as long as if the name were also a local user's. */
+    private void spendComparison(ExternalPasswords.Request request) {
+        if (present(request.user()) == null) {
+            checks.run(request.digest(), () -> passwords.matches(request.password(), DUMMY_HASH));
+        }
+    }
+
     /** Logs once per user and network, because a misconfigured application retries forever. */
-    private void logFailure(String user, String address, Source source) {
-        if (loggedFailures.get(source.both()) == null) {
-            loggedFailures.put(source.both(), true);
+    private void logFailure(String user, String address, Caller caller, String reason) {
+        if (loggedFailures.get(caller.both()) == null) {
+            loggedFailures.put(caller.both(), true);
             LOG.warn(
-                    "login refused, unknown user or wrong password: user={} address={}",
+                    "login refused, unknown user or wrong password: user={} address={}{}",
                     UntrustedText.sanitize(user),
-                    address);
+                    address,
+                    reason);
         }
     }
 
@@ -158,15 +158,15 @@ public final class Logins implements Authenticator {
         return user.length() > NAME_MAX ? user.substring(0, NAME_MAX) : user;
     }
 
-    private @Nullable Account find(String user, String password, Source source) {
-        String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
+    private @Nullable Account find(String user, String password, Caller caller, String digest) {
         for (int round = 0; round < ROUNDS_MAX && isUndecided(user, digest); round++) {
-            compareOnce(user, password, source, digest);
+            // Another thread may have just finished the same check.
+            checks.run(digest, () -> verified(user, digest) != null || compare(user, password, caller, digest));
         }
         Account account = verified(user, digest);
         if (account != null) {
-            limits(source).forEach(Limit::check);
-            known.put(source.both(), true);
+            limits.check(caller);
+            limits.succeeded(caller);
         }
         return account;
     }
@@ -174,29 +174,6 @@ public final class Logins implements Authenticator {
     /** Returns whether the digest has yet to be compared with the user's current password. */
     private boolean isUndecided(String user, String digest) {
         return verified(user, digest) == null && !hash(present(user)).equals(rejected.get(digest));
-    }
-
-    /** The processes of an application send the same credentials at once; they share one comparison. */
-    private void compareOnce(String user, String password, Source source, String digest) {
-        CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
-        CompletableFuture<@Nullable Void> others = inProgress.putIfAbsent(digest, mine);
-        if (others != null) {
-            await(others);
-            return;
-        }
-        try {
-            // Another thread may have just finished the same check.
-            if (verified(user, digest) == null) {
-                compare(user, password, source, digest);
-            }
-        } catch (RuntimeException | Error e) {
-            mine.completeExceptionally(e);
-            throw e;
-        } finally {
-            // Removed first, or a woken caller who must compare again could find this check, and spend its rounds.
-            inProgress.remove(digest);
-            mine.complete(null);
-        }
     }
 
     private static String hash(@Nullable Account account) {
@@ -215,105 +192,33 @@ public final class Logins implements Authenticator {
         return now != null && now.passwordHash().equals(verified.get(digest)) ? now : null;
     }
 
-    private void await(CompletableFuture<@Nullable Void> others) {
-        if (!waiting.tryAcquire()) {
-            throw new RegistryException(
-                    ErrorCode.OVERLOADED, "too many logins are in progress, please try again later!");
-        }
-        try {
-            others.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RegistryException refused ? refused : e;
-        } finally {
-            waiting.release();
-        }
-    }
-
     /**
      * Checks a password and caches the result. Only the right password gets its attempts back: a caller whose
      * comparison is refused has still learned that the password is not the verified one.
      */
-    private void compare(String user, String password, Source source, String digest) {
+    private boolean compare(String user, String password, Caller caller, String digest) {
         Account account = present(user);
         String hash = hash(account);
-        String guess = source.network() + " " + digest;
-        List<Limit> attempts = hash.equals(charged.get(guess)) ? List.of() : limits(source);
-        take(attempts);
+        String guess = caller.network() + " " + digest;
+        Charge attempt = hash.equals(charged.get(guess)) ? Charge.NONE : limits.takeAttempt(caller);
         charged.put(guess, hash);
 
-        List<Limit> comparison = isKnown(source) ? List.of(new Limit(comparisons, source.both())) : List.of();
-        take(comparison);
+        Charge comparison = limits.takeComparison(caller);
         boolean wrong = false;
         try {
             wrong = !passwords.matches(password, hash) || account == null;
         } finally {
             if (!wrong) {
-                comparison.forEach(Limit::giveBack);
+                comparison.refund();
             }
         }
         if (wrong) {
             rejected.put(digest, hash);
         } else {
-            attempts.forEach(Limit::giveBack);
-            known.put(source.both(), true);
+            attempt.refund();
+            limits.succeeded(caller);
             verified.put(digest, hash);
         }
-    }
-
-    private boolean isKnown(Source source) {
-        return known.get(source.both()) != null;
-    }
-
-    private List<Limit> limits(Source source) {
-        // The address comes first, so a blocked network cannot use up a user's attempts.
-        return isKnown(source)
-                ? List.of(new Limit(byKnown, source.both()))
-                : List.of(
-                        new Limit(byAddress, source.network()),
-                        new Limit(byBoth, source.both()),
-                        new Limit(byName, source.name()));
-    }
-
-    /** Takes an attempt from each limit, or throws and takes none. */
-    private static void take(List<Limit> limits) {
-        for (int i = 0; i < limits.size(); i++) {
-            long wait = limits.get(i).take();
-            if (wait > 0) {
-                limits.subList(0, i).forEach(Limit::giveBack);
-                throw overLimit(wait);
-            }
-        }
-    }
-
-    private static RegistryException overLimit(long waitNanos) {
-        return new RegistryException(
-                ErrorCode.OVER_LIMIT,
-                "too many failed logins, try again in " + (TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1) + " s");
-    }
-
-    /** Where a login comes from, and the user that it names. */
-    private record Source(String network, String name) {
-        String both() {
-            return network + " " + name;
-        }
-    }
-
-    /** One bucket of a limiter. */
-    private record Limit(LoginRateLimiter limiter, String bucket) {
-        long take() {
-            return limiter.take(bucket);
-        }
-
-        void giveBack() {
-            limiter.giveBack(bucket);
-        }
-
-        /** Throws if no attempt is left; takes none. */
-        void check() {
-            long wait = limiter.waitNanos(bucket);
-            if (wait > 0) {
-                throw overLimit(wait);
-            }
-        }
+        return !wrong;
     }
 }

@@ -2,6 +2,8 @@ package io.registry.server.auth;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +15,19 @@ import org.jspecify.annotations.Nullable;
 final class VerifiedCache<K, V> {
 
     private final int generationMax;
+    private final ToIntFunction<V> weight;
+    private final AtomicInteger youngWeight = new AtomicInteger();
     private volatile Map<K, V> young = new ConcurrentHashMap<>();
     private volatile Map<K, V> old = Map.of();
 
     VerifiedCache(int generationMax) {
+        this(generationMax, value -> 1);
+    }
+
+    /** Bounds the sum of the weights in place of the number of entries. */
+    VerifiedCache(int generationMax, ToIntFunction<V> weight) {
         this.generationMax = generationMax;
+        this.weight = weight;
     }
 
     @Nullable
@@ -33,10 +43,13 @@ final class VerifiedCache<K, V> {
     }
 
     void put(K key, V value) {
-        if (young.size() >= generationMax) {
+        if (youngWeight.get() >= generationMax) {
+            youngWeight.set(0);
             old = young;
             young = new ConcurrentHashMap<>();
         }
-        young.put(key, value);
+        if (young.put(key, value) == null) {
+            youngWeight.addAndGet(weight.applyAsInt(value));
+        }
     }
 }

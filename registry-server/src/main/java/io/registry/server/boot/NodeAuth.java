@@ -8,8 +8,11 @@ import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.BcryptPasswords;
+import io.registry.server.auth.ClusterCatchUp;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.ExternalUsers;
+import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Passwords;
 import io.registry.server.auth.Secrets;
@@ -25,7 +28,6 @@ import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.settings.AccessSettings;
 import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
-import java.util.Set;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -36,6 +38,7 @@ record NodeAuth(
         AccessPolicy policy,
         AccountOperator accounts,
         ExternalUsers externalUsers,
+        ExternalLogins external,
         AdminBootstrap bootstrap,
         AuthFilter http) {
 
@@ -49,7 +52,15 @@ record NodeAuth(
         Secrets secrets = new Secrets();
         Passwords passwords = new BcryptPasswords(Runtime.getRuntime().availableProcessors(), settings.bcryptCost());
         Tokens tokens = new Tokens(store, settings.keys(), settings.tokenLife(), clock::wallMillis);
-        Logins logins = new Logins(store, passwords, tokens, secrets, clock::nanos);
+        ExternalUsers externalUsers = new ExternalUsers(log, store, secrets);
+        GroupRoles groupRoles = settings.sources().groupRoles();
+        ExternalLogins external = new ExternalLogins(
+                store,
+                externalUsers,
+                new ClusterCatchUp(state.members(), log)::run,
+                groupRoles,
+                settings.sources().sessionLife());
+        Logins logins = new Logins(store, passwords, tokens, external, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);
         Authenticator authenticator = credentials -> {
             // Read first: the start may end while a password is compared.
@@ -94,8 +105,9 @@ record NodeAuth(
                 logins,
                 denials,
                 policy,
-                new AccountOperator(log, store, passwords, Set.of()),
-                new ExternalUsers(log, store, secrets),
+                new AccountOperator(log, store, passwords, groupRoles.all()),
+                externalUsers,
+                external,
                 bootstrap,
                 http);
     }

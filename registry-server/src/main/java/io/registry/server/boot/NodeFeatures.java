@@ -25,9 +25,11 @@ import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.grpc.GrpcFeature;
 import io.registry.server.grpc.SdkServer;
 import io.registry.server.health.HealthFeature;
+import io.registry.server.ldap.LdapFeature;
 import io.registry.server.metrics.CoreMeters;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.mirror.MirrorFeature;
+import io.registry.server.oidc.OidcFeature;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.HeapShares;
 import io.registry.server.settings.RegistryProperties;
@@ -123,10 +125,13 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                         context,
                         auth.accounts(),
                         auth.externalUsers(),
+                        auth.external(),
                         auth.logins(),
                         auth.tokens(),
                         auth.secrets(),
                         auth.denials()),
+                new LdapFeature(context, properties.access().sources().ldap(), auth.external()),
+                new OidcFeature(context, properties.access().sources().oidc(), auth.external(), auth.tokens()),
                 maintenance(context, base, state.raft(), setLogLevel),
                 new ConsoleFeature(
                         context,

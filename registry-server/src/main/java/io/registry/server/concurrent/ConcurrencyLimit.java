@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConcurrencyLimit {
 
+    @FunctionalInterface
+    public interface Task<T extends @Nullable Object, E extends Exception> {
+        T get() throws E;
+    }
+
     private final Semaphore running;
     private final Semaphore admitted;
     private final Duration waitMax;
@@ -39,6 +44,11 @@ public final class ConcurrencyLimit {
      * @throws RegistryException that of {@code busy}, or {@code NOT_READY} if the wait is interrupted
      */
     public <T extends @Nullable Object> T run(Supplier<T> task) {
+        return this.<T, RuntimeException>call(task::get);
+    }
+
+    /** Like {@link #run}, for a task with a checked exception. */
+    public <T extends @Nullable Object, E extends Exception> T call(Task<T, E> task) throws E {
         if (!admitted.tryAcquire()) {
             throw busy.get();
         }

@@ -64,7 +64,7 @@ public final class AccessGuard implements Guard {
         String address = call.remoteAddress();
         String token = token(call);
         if (token != null || rule.need() == Rule.Need.NOTHING) {
-            return Credentials.of(token, address);
+            return new Credentials(token, null, null, address);
         }
         Credentials basic = BasicLogin.read(call.header("Authorization"), address);
         if (basic != null) {

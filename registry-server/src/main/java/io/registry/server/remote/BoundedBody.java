@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
  * Collects the body of a response, and fails if it is too long. It also fails after a time, because the timeout of a
  * request ends with the headers.
  */
-final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
+public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
 
-    static final class TooLong extends IOException {
+    public static final class TooLong extends IOException {
         private static final long serialVersionUID = 1L;
     }
 
@@ -26,7 +26,7 @@ final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
 
-    BoundedBody(int bytesMax, Duration timeout) {
+    public BoundedBody(int bytesMax, Duration timeout) {
         this.bytesMax = bytesMax;
         this.timeout = timeout;
     }
@@ -35,7 +35,7 @@ final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
      * Returns why this body failed, or else what the client threw. Giving up a body also fails its exchange with
      * "subscription cancelled", and the client throws whichever of the two failures it sees first.
      */
-    Throwable failureOr(Throwable thrown) {
+    public Throwable failureOr(Throwable thrown) {
         return body.handle((whole, failure) -> failure == null ? thrown : failure)
                 .getNow(thrown);
     }

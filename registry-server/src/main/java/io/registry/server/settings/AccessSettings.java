@@ -36,7 +36,8 @@ public record AccessSettings(
         AccessConfig config,
         boolean chosen,
         List<String> hosts,
-        List<String> trustedProxies) {
+        List<String> trustedProxies,
+        LoginSourceSettings sources) {
 
     private static final int ADMIN_PASSWORD_MIN = 8;
     private static final int KEY_BYTES_MIN = 32;
@@ -87,7 +88,8 @@ public record AccessSettings(
                 config,
                 chosen,
                 hosts(settings, address),
-                settings.networks(PROXIES, List.of()));
+                settings.networks(PROXIES, List.of()),
+                LoginSourceSettings.read(settings, life));
     }
 
     private static List<String> hosts(Settings settings, InetAddress address) {

@@ -19,7 +19,7 @@ final class NacosAccess {
     private static final String IDENTITY_KEY = "NACOS_AUTH_IDENTITY_KEY";
     private static final String IDENTITY_VALUE = "NACOS_AUTH_IDENTITY_VALUE";
     private static final String LIFE = "NACOS_AUTH_TOKEN_EXPIRE_SECONDS";
-    private static final String SYSTEM_TYPE = "NACOS_AUTH_SYSTEM_TYPE";
+    private static final String SYSTEM_TYPE = NacosLoginSources.TYPE;
     private static final String REQUIRED = "required";
     private static final String PROPERTY = "nacos.core.auth.enabled";
     private static final List<String> OF_OPERATORS = List.of("NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE");
@@ -73,8 +73,10 @@ final class NacosAccess {
         boolean noLogin = demand.isEmpty() && enabled.isPresent() && operators.isEmpty();
         if (nacos.peek(SYSTEM_TYPE).matches("(?i)|nacos")) {
             nacos.take(SYSTEM_TYPE);
-        } else if (!noLogin) {
-            throw nacos.refusal(SYSTEM_TYPE, "nacos; this server has its own users, and no LDAP");
+        } else if (!noLogin && !nacos.used().contains(SYSTEM_TYPE)) {
+            throw nacos.refusal(
+                    SYSTEM_TYPE,
+                    "nacos, ldap with nacos.core.auth.ldap.url, or oidc with nacos.plugin.auth.oidc.issuer-uri");
         }
         if (demand.isPresent()) {
             nacos.set(AccessSettings.MODE, REQUIRED, demand.get());

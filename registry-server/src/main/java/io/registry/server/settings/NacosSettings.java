@@ -29,7 +29,9 @@ final class NacosSettings {
             new Row("NACOS_(CORE_)?AUTH_.*TOKEN_EXPIRE_SECONDS", "registry.access.session-life"),
             new Row("NACOS_AUTH_TOKEN|NACOS_CORE_AUTH_.*TOKEN_SECRET_KEY", "registry.access.token-keys"),
             new Row("NACOS_(CORE_)?AUTH_(SERVER_)?IDENTITY_(KEY|VALUE)", "registry.cluster.secret"),
-            new Row("NACOS_(CORE_)?AUTH_(SYSTEM_TYPE|LDAP_.*)", "users of this server; it has no LDAP or plugins"),
+            new Row(
+                    "NACOS_(CORE_|PLUGIN_)?AUTH_((SYSTEM_)?TYPE|(PLUGIN_)?(LDAP|OIDC)_.*)",
+                    "none, or a setting from docs/reference/login-sources.md"),
             new Row(
                     "MODE|NACOS_STANDALONE|NACOS_SERVERS|(NACOS_)?MEMBER_LIST",
                     "registry.cluster.members for a cluster; without it the server is standalone"),

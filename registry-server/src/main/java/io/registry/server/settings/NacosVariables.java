@@ -57,7 +57,7 @@ final class NacosVariables {
     private NacosVariables() {}
 
     /**
-     * Returns an empty translation unless the variables are meant for a server of Nacos.
+     * Translates only the properties of LDAP and OIDC unless the variables are meant for a server of Nacos.
      *
      * @param ours returns what the operator has given for a setting of this server
      * @throws StartupException if a variable asks for what this server cannot do
@@ -68,6 +68,7 @@ final class NacosVariables {
         boolean inImage = nacos.peek("BASE_DIR").equals(HOME);
         boolean certain = OF_A_SERVER.stream().anyMatch(nacos::has);
         if (!certain && !inImage) {
+            new NacosLoginSources(nacos, null).translate();
             return nacos;
         }
         Machine machine = machines.get();
@@ -75,6 +76,7 @@ final class NacosVariables {
                 && OF_THE_IMAGE.stream().noneMatch(nacos::has)
                 && !nacos.peek("MODE").matches("standalone|cluster")
                 && !machine.has(NacosMembers.FILE)) {
+            new NacosLoginSources(nacos, null).translate();
             // The data stays where it is when the last variable of Nacos is replaced by a setting.
             if (machine.has(BESIDE_THEIRS)) {
                 data(nacos, machine);
@@ -87,10 +89,12 @@ final class NacosVariables {
             data(nacos, machine);
         }
         boolean cluster = new NacosMembers(nacos, machine).translate(certain);
+        new NacosLoginSources(nacos, machine).translate();
         new NacosAccess(nacos, machine).translate(cluster);
         PROPERTY_FILES.stream()
                 .filter(machine::has)
-                .forEach(file -> nacos.warn("not used: " + file + " of Nacos (expected: settings of this server)"));
+                .forEach(file -> nacos.warn(
+                        "not used: " + file + " of Nacos, except for its login (expected: settings of this server)"));
         return nacos;
     }
 

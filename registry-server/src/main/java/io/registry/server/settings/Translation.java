@@ -41,9 +41,12 @@ final class Translation {
 
     /** Returns the variables and properties that Spring in Nacos would take for a property. */
     Stream<String> spellings(String property) {
-        return variables.keySet().stream()
-                .filter(name -> name.replace('_', '.').equalsIgnoreCase(property))
-                .sorted();
+        return names().filter(name -> name.replace('_', '.').equalsIgnoreCase(property));
+    }
+
+    /** Returns the names of the variables, and after them, being in lower case, those of Nacos's properties. */
+    Stream<String> names() {
+        return variables.keySet().stream().sorted();
     }
 
     boolean has(String variable) {

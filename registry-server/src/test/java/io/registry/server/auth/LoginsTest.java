@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.LateLog;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
@@ -14,6 +15,7 @@ import io.registry.server.testkit.LogCapture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -38,6 +40,12 @@ class LoginsTest {
     private final SlowPasswords passwords = new SlowPasswords();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Secrets secrets = new Secrets();
+    private final ExternalLogins external = new ExternalLogins(
+            store,
+            new ExternalUsers(new LateLog(store), store, secrets),
+            () -> CompletableFuture.completedFuture(true),
+            new GroupRoles(List.of()),
+            Duration.ofHours(1));
     private Logins logins;
 
     /** Reports that a password matches the hash made of it, once the test allows it. */
@@ -75,7 +83,7 @@ class LoginsTest {
     void makeUsers() {
         store.apply(new PersistentCommand.FoundAccess("nacos", passwords.hash(RIGHT), secrets.signingKey(1)));
         Tokens tokens = new Tokens(store, List.of(), Duration.ofHours(1), () -> 1);
-        logins = new Logins(store, passwords, tokens, secrets, nanos::get);
+        logins = new Logins(store, passwords, tokens, external, secrets, nanos::get);
     }
 
     @AfterEach
@@ -335,5 +343,97 @@ class LoginsTest {
         assertThat(refusal.code()).isEqualTo(ErrorCode.OVER_LIMIT);
         assertThat(passwords.compared).hasValue(before);
         return refusal.getMessage();
+    }
+
+    /** Knows every name, with one password. */
+    private final class CountingSource implements LoginSource {
+        private String password = "directory";
+        private boolean down;
+        private int asked;
+
+        CountingSource() {
+            external.add(this);
+        }
+
+        @Override
+        public String name() {
+            return "ldap";
+        }
+
+        @Override
+        public LoginSource.Status status() {
+            return new LoginSource.Status(name(), "", null);
+        }
+
+        @Override
+        public boolean takesPasswords() {
+            return true;
+        }
+
+        @Override
+        public LoginSource.User checkPassword(String login, String given) throws RefusedException {
+            asked++;
+            if (down) {
+                throw new RegistryException(ErrorCode.NOT_READY, "down");
+            }
+            if (!given.equals(password)) {
+                throw new RefusedException("wrong");
+            }
+            return new LoginSource.User(login, login, Set.of());
+        }
+    }
+
+    @Test
+    void basicAuthenticationAsksASourceOnceAMinute() {
+        CountingSource source = new CountingSource();
+        Credentials basic = new Credentials(null, "alice", "directory", "10.0.0.1");
+        for (int i = 0; i < 100; i++) {
+            assertThat(logins.identify(basic).principal().name()).isEqualTo("ldap/alice");
+        }
+        assertThat(source.asked).isOne();
+
+        source.password = "changed";
+        nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+        for (int i = 0; i < 100; i++) {
+            assertThat(logins.identify(basic).problem()).isEqualTo(Logins.WRONG_LOGIN);
+        }
+        assertThat(source.asked).isEqualTo(2);
+
+        source.password = "directory";
+        nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+        assertThat(logins.identify(basic).problem()).isNull();
+    }
+
+    @Test
+    void allSpellingsOfANameShareTheLimitsBeforeASourceIsAsked() {
+        CountingSource source = new CountingSource();
+        for (int i = 0; i < 10; i++) {
+            assertThat(logins.account("Alice" + " ".repeat(i), "guess", "10.0.0.1"))
+                    .isNull();
+        }
+
+        assertThatThrownBy(() -> logins.account("ldap/alice", "directory", "10.0.0.1"))
+                .hasMessageStartingWith("too many failed");
+        assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
+        assertThat(source.asked).isEqualTo(10);
+        assertThat(passwords.compared)
+                .as("each costs what a local user's costs")
+                .hasValue(11);
+    }
+
+    @Test
+    void anOutageCostsAttemptsOnlyWhereItRevealsAWrongGuess() {
+        CountingSource source = new CountingSource();
+        assertThat(logins.account("bob", "directory", "10.0.0.2")).isNotNull();
+        source.down = true;
+
+        for (int i = 0; i < 100; i++) {
+            String guess = "guess" + i;
+            assertThatThrownBy(() -> logins.account("alice", guess, "10.0.0.1")).hasMessage("down");
+            for (String user : List.of("nacos", "bob")) {
+                assertThatThrownBy(() -> logins.account(user, guess, "10.0.0.1"))
+                        .hasMessageStartingWith(i < 10 ? "down" : "too many failed");
+            }
+        }
     }
 }

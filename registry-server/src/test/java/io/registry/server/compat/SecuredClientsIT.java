@@ -3,9 +3,12 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestDirectory;
+import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,9 +38,25 @@ class SecuredClientsIT {
     @SuppressWarnings("NullAway.Init")
     private static TestServer server;
 
+    @SuppressWarnings("NullAway.Init")
+    private static TestDirectory directory;
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestProvider provider;
+
+    /** Local users work as ever while LDAP and OIDC are on. */
     @BeforeAll
-    static void start() {
-        server = TestServer.start("--registry.access.clients=required", SHORT_LIFE);
+    static void start() throws LDAPException {
+        directory = new TestDirectory();
+        directory.person("alice", "dev");
+        provider = new TestProvider();
+        server = TestServer.start(provider.options(
+                "https://registry.example.test",
+                TestDirectory.options(
+                        directory.port(),
+                        "--registry.access.clients=required",
+                        "--registry.access.group-roles=dev=sellers",
+                        SHORT_LIFE)));
         administer("/v3/auth/user?username=shop&password=shop-pass-1");
         administer("/v3/auth/role?username=shop&role=sellers");
         administer("/v3/auth/permission?role=sellers&resource=public:" + GROUP + ":*&action=rw");
@@ -46,14 +65,33 @@ class SecuredClientsIT {
     @AfterAll
     static void stop() {
         server.close();
+        provider.close();
+        directory.close();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V1_4", "V2_5", "V3_2", "SDK"})
     void loggedInClientIsLimitedToItsRoles(ClientVersion version) {
-        String service = version + "-orders";
-        Host host = Host.of("10.1.1.1", 8080);
-        try (NacosClient client = NacosClient.start(version, server.address(), LOGIN)) {
+        assertLimitedToItsRoles(version, version + "-orders", LOGIN);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "V2_5")
+    void clientLogsInWithADirectoryPassword(ClientVersion version) {
+        assertLimitedToItsRoles(
+                version, version + "-ldap", "username=alice", "password=" + TestDirectory.password("alice"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V1_4", "V3_2", "SDK"})
+    @Tag("long")
+    void otherClientsLogInWithADirectoryPassword(ClientVersion version) {
+        clientLogsInWithADirectoryPassword(version);
+    }
+
+    private static void assertLimitedToItsRoles(ClientVersion version, String service, String... login) {
+        Host host = Host.of("127.1.1.1", 8080);
+        try (NacosClient client = NacosClient.start(version, server.address(), login)) {
             client.subscribe(GROUP, service, "", "seen");
             client.register(GROUP, service, host);
 

@@ -101,6 +101,7 @@ class OpenApiTest {
                         "/v3/admin/cs/config/list",
                         "/v3/admin/cs/history/list",
                         "/v3/admin/cs/history/deleted",
+                        "/v3/auth/source/list",
                         "/v3/auth/user/list",
                         "/v3/auth/role/list",
                         "/v3/auth/permission/list",

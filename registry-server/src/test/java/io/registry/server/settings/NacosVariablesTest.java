@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.auth.AccessConfig.Login;
+import io.registry.server.auth.GroupRoles;
 import io.registry.server.http.servlet.ExtraPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -424,5 +426,80 @@ class NacosVariablesTest {
 
         assertThat(start.login()).isEqualTo(Login.OPEN);
         assertThat(start.properties().access().config().operators()).isEqualTo(expected);
+    }
+
+    @Test
+    void ldapIsReadFromNacosFileOptionsAndVariables() {
+        write("/home/nacos/conf/application.properties", """
+                nacos.core.auth.system.type=${NACOS_AUTH_SYSTEM_TYPE:nacos}
+                nacos.core.auth.ldap.url=ldaps://a ldaps://b
+                nacos.core.auth.ldap.basedc=dc=shop
+                nacos.core.auth.ldap.userDn=cn=admin,${nacos.core.auth.ldap.basedc}
+                nacos.core.auth.ldap.userdn=cn={0},dc=shop
+                nacos.core.auth.ldap.password=old
+                nacos.core.auth.ldap.timeout=1500
+                """);
+        assertThat(start(KEYS).properties().access().sources().ldap()).isNull();
+
+        Start start = start(
+                "NACOS_AUTH_SYSTEM_TYPE=ldap;NACOS_CORE_AUTH_LDAP_PASSWORD=hush;JAVA_OPT=-Dnacos.plugin.auth.ldap.filter-prefix=cn");
+
+        assertThat(start.properties().access().sources().ldap())
+                .extracting("urls", "base", "bindDn", "bindPassword", "userFilter", "timeout")
+                .containsExactly(
+                        List.of(URI.create("ldaps://a"), URI.create("ldaps://b")),
+                        "dc=shop",
+                        "cn=admin,dc=shop",
+                        "hush",
+                        "(cn={0})",
+                        Duration.ofMillis(1500));
+        assertThat(start.warnings().toString() + start.properties())
+                .doesNotContain("hush", "LDAP_PASSWORD", "SYSTEM_TYPE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NACOS_PLUGIN_AUTH_OIDC_", "nacos.core.auth.plugin.oidc."})
+    void oidcKeepsNacosDefaultsAndWarnsOfWhatDiffers(String prefix) {
+        Start start = start(
+                "NACOS_PLUGIN_AUTH_TYPE=oidc;REGISTRY_ACCESS_OIDC_CLIENT_SECRET=ours",
+                prefix + "issuer-uri=https://a/shop",
+                prefix + "client-id=nacos",
+                prefix + "client-secret=hush",
+                prefix + "authorization-endpoint=https://b");
+
+        LoginSourceSettings sources = start.properties().access().sources();
+        assertThat(sources.oidc())
+                .extracting("issuer", "clientSecret", "audiences", "groupsClaims")
+                .containsExactly(
+                        "https://a/shop",
+                        "ours",
+                        List.of("nacos"),
+                        List.of("roles", "groups", "realm_access.roles", "resource_access.nacos.roles"));
+        assertThat(sources.groupRoles().mappings())
+                .containsExactly(new GroupRoles.Mapping("nacos-admin", "ROLE_ADMIN"));
+        assertThat(start.warnings().toString())
+                .contains("redirect-base", "only the admin role", "authorization-endpoint")
+                .doesNotContain("hush", "issuer-uri");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            LDAP_URL=ldap://a/dc=shop                             | ldap.url: ldap://a/dc=shop (expected: ldap://HOST
+            LDAP_URL=ldap://me:hush@a                             | ldap.url: ***
+            LDAP_URL=ldap://a                                     | ldap.base: not set
+            LDAP_URL=ldap://a;LDAP_BASE=shop                      | ldap.base: shop (expected: a DN
+            LDAP_URL=ldap://a;LDAP_BASE=o=a;LDAP_BIND_DN=cn=a     | ldap.bind-dn: cn=a (expected: set together
+            LDAP_URL=ldap://a;LDAP_BASE=o=a;LDAP_USER_FILTER=(a=b) | ldap.user-filter: (a=b)
+            LDAP_URL=ldap://a;LDAP_BASE=o=a;LDAP_GROUP_FILTER=(a=*) | ldap.group-filter: (a=*)
+            OIDC_ISSUER=a                                         | oidc.issuer: a (expected: a URL
+            OIDC_ISSUER=https://a;OIDC_CLIENT_ID=b                | oidc.redirect-base: not set
+            OIDC_ISSUER=https://a;OIDC_REDIRECT_BASE=https://b    | oidc.client-id: not set
+            OIDC_ISSUER=https://a;OIDC_SCOPE=email                | oidc.scope: email
+            GROUP_ROLES=cn=ops,dc=shop=apps                       | group-roles: cn=ops,dc=shop=apps (expected: GROUP=ROLE
+            EXTERNAL_SESSION_LIFE=6h                              | external-session-life: 6h
+            """)
+    void faultySettingsOfLoginSourcesStopTheStart(String variables, String error) {
+        assertThatThrownBy(() -> start(variables.replaceAll("^|;", "$0REGISTRY_ACCESS_")))
+                .hasMessageStartingWith("registry.access." + error);
     }
 }

@@ -19,7 +19,12 @@ public final class LogCapture implements AutoCloseable {
 
     /** Begins to listen. */
     public static LogCapture of(Class<?> type) {
-        LogCapture capture = new LogCapture((Logger) LoggerFactory.getLogger(type));
+        return of(type.getName());
+    }
+
+    /** Begins to listen to a class or package. */
+    public static LogCapture of(String name) {
+        LogCapture capture = new LogCapture((Logger) LoggerFactory.getLogger(name));
         capture.lines.start();
         capture.logger.addAppender(capture.lines);
         return capture;
@@ -28,6 +33,12 @@ public final class LogCapture implements AutoCloseable {
     /** Returns the warnings so far. */
     public List<String> warnings() {
         return at(Level.WARN);
+    }
+
+    public List<String> all() {
+        return List.copyOf(lines.list).stream()
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 
     public List<String> errors() {

@@ -2,6 +2,7 @@ package io.registry.server.api.admin;
 
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.DenialReport;
+import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Secrets;
@@ -18,6 +19,7 @@ public final class AccountFeature implements Feature {
     private final NodeContext node;
     private final AccountOperator accounts;
     private final ExternalUsers externalUsers;
+    private final ExternalLogins external;
     private final TokenOperator apiTokens;
     private final Logins logins;
     private final Tokens tokens;
@@ -28,6 +30,7 @@ public final class AccountFeature implements Feature {
             NodeContext node,
             AccountOperator accounts,
             ExternalUsers externalUsers,
+            ExternalLogins external,
             Logins logins,
             Tokens tokens,
             Secrets secrets,
@@ -35,6 +38,7 @@ public final class AccountFeature implements Feature {
         this.node = node;
         this.accounts = accounts;
         this.externalUsers = externalUsers;
+        this.external = external;
         this.apiTokens =
                 new TokenOperator(node.log(), node.core().local().store(), tokens, secrets, node.clock()::wallMillis);
         this.logins = logins;
@@ -45,7 +49,7 @@ public final class AccountFeature implements Feature {
 
     @Override
     public void routes(Routes routes) {
-        new LoginRoutes(logins, tokens, node.policy(), node.readiness()).addTo(routes);
+        new LoginRoutes(logins, external, tokens, node.policy(), node.readiness()).addTo(routes);
         new AccountRoutes(accounts, node.policy(), secrets, tokens, node.clock()::wallMillis).addTo(routes);
         new RightsRoutes(accounts, externalUsers, node.policy()).addTo(routes);
         new TokenRoutes(apiTokens, node.policy(), node.clock()::wallMillis).addTo(routes);

@@ -4,6 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
+import io.registry.server.auth.ExternalLogins;
+import io.registry.server.auth.GroupRoles;
+import io.registry.server.auth.Login;
+import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Tokens;
@@ -18,6 +22,8 @@ import io.registry.server.http.Param;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
+import io.registry.server.http.Watch;
+import java.time.Duration;
 import java.util.List;
 
 /** Exchanges a name and password for a token. An unknown user and a wrong password get the same response. */
@@ -27,16 +33,17 @@ final class LoginRoutes {
     private static final Param.Given<String> USER = RequiredParams.credential("username", "The user.");
     private static final Param.Given<String> PASSWORD = RequiredParams.credential("password", "The password.");
 
-    /** {@code tokenTtl} is in seconds. */
-    record Login(String accessToken, long tokenTtl, boolean globalAdmin, String username) {}
+    private record LoginSources(List<LoginSource.Status> sources, List<GroupRoles.Mapping> groupRoles) {}
 
     private final Logins logins;
+    private final ExternalLogins external;
     private final Tokens tokens;
     private final AccessPolicy policy;
     private final Readiness readiness;
 
-    LoginRoutes(Logins logins, Tokens tokens, AccessPolicy policy, Readiness readiness) {
+    LoginRoutes(Logins logins, ExternalLogins external, Tokens tokens, AccessPolicy policy, Readiness readiness) {
         this.logins = logins;
+        this.external = external;
         this.tokens = tokens;
         this.policy = policy;
         this.readiness = readiness;
@@ -46,6 +53,15 @@ final class LoginRoutes {
         routes.under(PATHS, Access.OPEN.audited(Audit.LOGIN))
                 .speaking(NacosDialect.V1)
                 .post("", loginOperation());
+        routes.under("/v3/auth/source", Access.ADMINISTER).get("/list", sourcesOperation(), Watch.LOCAL);
+    }
+
+    private Operation sourcesOperation() {
+        return Operation.of(
+                        "Lists this member's LDAP directory and OpenID provider, and the roles that groups give.",
+                        call -> RecordJson.success(new LoginSources(
+                                external.statuses(), external.groupRoles().mappings())))
+                .returns(LoginSources.class);
     }
 
     private Operation loginOperation() {
@@ -68,9 +84,9 @@ final class LoginRoutes {
         if (account == null) {
             return Response.text(403, Logins.WRONG_LOGIN);
         }
-        String token = tokens.issue(account);
-        return RecordJson.bare(new Login(token, tokens.life().toSeconds(), account.isAdministrator(), account.name()))
-                .withBearer(token);
+        Duration life = account.external() == null ? tokens.life() : external.sessionLife();
+        String token = tokens.issue(account, life);
+        return RecordJson.bare(Login.of(account, token, life)).withBearer(token);
     }
 
     private Response loginWithApiToken(Authenticator.Identity identity) {

@@ -1,0 +1,66 @@
+package io.registry.server.auth;
+
+import io.registry.server.codec.UntrustedText;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A system outside the registry that knows users and their groups. Its feature adds it to {@link ExternalLogins}.
+ *
+ * <p>A source that cannot decide throws a {@code RegistryException} with {@code NOT_READY} and the cause.
+ *
+ * <p><b>Threading</b>: thread-safe.
+ */
+public interface LoginSource {
+
+    /**
+     * A user as the source knows them.
+     *
+     * @param id survives a change of the login name
+     * @param groups compares names as the source does, which may ignore case
+     */
+    record User(String id, String login, Set<String> groups) {}
+
+    /** A verified bearer token. {@code valid} is asked at every call, and turns false when the token or its key ends. */
+    record Bearer(User user, BooleanSupplier valid) {}
+
+    /** {@code problem} says why the last request to the source failed; null if it did not. */
+    record Status(String name, String address, @Nullable String problem) {}
+
+    /** The credentials are wrong. The message says why, and holds no secret. */
+    final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public RefusedException(String reason) {
+            super(UntrustedText.sanitize(reason, 300), null, false, false);
+        }
+    }
+
+    /** Returns the prefix of its users' names, such as {@code ldap}. */
+    String name();
+
+    Status status();
+
+    default boolean takesPasswords() {
+        return false;
+    }
+
+    /** Blocks for a bounded time. */
+    default User checkPassword(String login, String password) throws RefusedException {
+        throw new RefusedException(name() + " takes no passwords");
+    }
+
+    default boolean takesTokens() {
+        return false;
+    }
+
+    /**
+     * Returns null for a token of another kind.
+     *
+     * @param mayBlock whether the caller can wait for the source's keys
+     */
+    default @Nullable Bearer checkToken(String token, boolean mayBlock) throws RefusedException {
+        return null;
+    }
+}

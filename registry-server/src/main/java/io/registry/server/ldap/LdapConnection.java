@@ -1,0 +1,298 @@
+package io.registry.server.ldap;
+
+import io.registry.client.tls.TlsContexts;
+import io.registry.server.auth.LoginSource;
+import io.registry.server.auth.LoginSource.RefusedException;
+import io.registry.server.codec.UntrustedText;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import javax.naming.AuthenticationException;
+import javax.naming.Context;
+import javax.naming.NamingEnumeration;
+import javax.naming.NamingException;
+import javax.naming.OperationNotSupportedException;
+import javax.naming.PartialResultException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.InvalidAttributeValueException;
+import javax.naming.directory.SearchControls;
+import javax.naming.directory.SearchResult;
+import javax.naming.ldap.LdapContext;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.StartTlsRequest;
+import javax.naming.ldap.StartTlsResponse;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of one login at one address. Each reports its outcome, so a test of the settings runs the code of a login.
+ *
+ * <p><b>Threading</b>: one thread; blocks until the timeout at most.
+ */
+// Only attributes are read, under names from the settings; no Java object is built from an entry.
+@SuppressWarnings("BanJNDI")
+final class LdapConnection implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LdapConnection.class);
+    private static final String MEMBER_OF = "memberOf";
+
+    /** The ids that survive a rename, in OpenLDAP, Active Directory and 389 Directory Server. */
+    private static final List<String> IDS = List.of("entryUUID", "objectGUID", "nsUniqueId");
+
+    /** {@code detail} is what the step has found, or why it has failed. */
+    record Step(String url, String step, boolean ok, String detail) {}
+
+    record Entry(String dn, LoginSource.User user) {}
+
+    @FunctionalInterface
+    private interface Action<T> {
+        T run() throws NamingException, IOException, RefusedException;
+    }
+
+    private final LdapConfig config;
+    private final URI url;
+    private final BoundedSocket socket;
+    private final Consumer<Step> steps;
+    private @Nullable LdapContext context;
+
+    LdapConnection(LdapConfig config, URI url, LongSupplier nanos, Consumer<Step> steps) {
+        this.config = config;
+        this.url = url;
+        this.socket = new BoundedSocket(config.timeout(), nanos);
+        this.steps = steps;
+    }
+
+    /** Connects, and binds as the account that searches. */
+    void open(TlsContexts tls) throws IOException, RefusedException {
+        boolean ldaps = url.getScheme().equals("ldaps");
+        SSLSocketFactory secure = ldaps || config.startTls()
+                ? step("trust", tls::http, any -> Objects.toString(config.trustCertificate(), "JDK"))
+                : null;
+        int defaultPort = ldaps ? 636 : 389;
+        step("connect", () -> {
+            socket.connectTo(url.getHost(), url.getPort() < 0 ? defaultPort : url.getPort());
+            if (!ldaps) {
+                speakOver(socket);
+            }
+            return socket.getInetAddress().getHostAddress();
+        });
+        if (secure != null) {
+            step("tls", () -> ldaps ? handshake(secure) : startTls(secure));
+        }
+        if (!config.bindDn().isEmpty()) {
+            step("bind", () -> bind(config.bindDn(), config.bindPassword()));
+        }
+    }
+
+    private void speakOver(Socket connected) throws NamingException {
+        context = LdapSockets.open(
+                connected,
+                Map.ofEntries(
+                        Map.entry(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.ldap.LdapCtxFactory"),
+                        Map.entry(Context.PROVIDER_URL, url.toString()),
+                        Map.entry(Context.SECURITY_AUTHENTICATION, "none"),
+                        Map.entry(Context.REFERRAL, "ignore"),
+                        Map.entry("java.naming.ldap.version", "3"),
+                        Map.entry("java.naming.ldap.derefAliases", "never"),
+                        Map.entry("java.naming.ldap.attributes.binary", "objectGUID"),
+                        Map.entry(
+                                "com.sun.jndi.ldap.read.timeout",
+                                String.valueOf(config.timeout().toMillis()))));
+    }
+
+    private String handshake(SSLSocketFactory factory) throws IOException, NamingException {
+        SSLSocket secure = (SSLSocket) factory.createSocket(socket, url.getHost(), socket.getPort(), true);
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("LDAPS");
+        secure.setSSLParameters(parameters);
+        secure.startHandshake();
+        speakOver(secure);
+        return secure.getSession().getProtocol();
+    }
+
+    /** Here the provider checks the host name. */
+    private String startTls(SSLSocketFactory factory) throws IOException, NamingException {
+        return ((StartTlsResponse) context().extendedOperation(new StartTlsRequest()))
+                .negotiate(factory)
+                .getProtocol();
+    }
+
+    private String bind(String dn, String password) throws NamingException {
+        context().addToEnvironment(Context.SECURITY_AUTHENTICATION, "simple");
+        context().addToEnvironment(Context.SECURITY_PRINCIPAL, dn);
+        context().addToEnvironment(Context.SECURITY_CREDENTIALS, password);
+        context().reconnect(null);
+        return dn;
+    }
+
+    void readBase() throws IOException, RefusedException {
+        step("base", () -> {
+            context().getAttributes(new LdapName(config.base()), new String[0]);
+            return config.base();
+        });
+    }
+
+    Entry find(String login) throws IOException, RefusedException {
+        SearchResult found = step("user", () -> onlyMatch(login), SearchResult::getNameInNamespace);
+        return step(
+                "groups",
+                () -> entry(found, login),
+                entry -> String.join(", ", entry.user().groups()));
+    }
+
+    private SearchResult onlyMatch(String login) throws NamingException, RefusedException {
+        String[] attributes = Stream.concat(IDS.stream(), Stream.of(config.userAttribute(), MEMBER_OF))
+                .toArray(String[]::new);
+        String query = config.userFilter().replace("{0}", login) + " under " + config.base();
+        List<SearchResult> found = search(config.base(), config.userFilter(), attributes, 2, login);
+        if (found.size() != 1) {
+            throw new RefusedException((found.isEmpty() ? "no entry matches " : "several entries match ") + query);
+        }
+        return found.get(0);
+    }
+
+    private Entry entry(SearchResult found, String login) throws NamingException {
+        String dn = found.getNameInNamespace();
+        String name = values(found, config.userAttribute()).stream()
+                .sorted()
+                .findFirst()
+                .orElse(login.strip());
+        List<String> groupDns = values(found, MEMBER_OF);
+        if (!config.groupFilter().isEmpty()) {
+            String base = config.groupBase().isEmpty() ? config.base() : config.groupBase();
+            search(base, config.groupFilter(), new String[0], 0, dn, name)
+                    .forEach(group -> groupDns.add(group.getNameInNamespace()));
+        }
+        LdapName groupBase = new LdapName(config.groupBase());
+        Set<String> groups = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        for (String groupDn : groupDns) {
+            LdapName group = new LdapName(groupDn);
+            if (!group.isEmpty() && group.startsWith(groupBase)) {
+                groups.add(group.getRdn(group.size() - 1).getValue().toString());
+            }
+        }
+        return new Entry(dn, new LoginSource.User(id(found), name.toLowerCase(Locale.ROOT), groups));
+    }
+
+    private static String id(SearchResult entry) throws NamingException {
+        for (String attribute : IDS) {
+            List<String> values = values(entry, attribute);
+            if (!values.isEmpty()) {
+                return values.get(0);
+            }
+        }
+        return entry.getNameInNamespace().toLowerCase(Locale.ROOT);
+    }
+
+    void checkPassword(Entry entry, String password) throws IOException, RefusedException {
+        step("password", () -> {
+            // A directory may take such a bind for an anonymous one, and report success.
+            if (password.isEmpty() || password.contains("\0")) {
+                throw new RefusedException("the password is empty or has a NUL character");
+            }
+            try {
+                return bind(entry.dn(), password);
+            } catch (AuthenticationException | OperationNotSupportedException | InvalidAttributeValueException e) {
+                // The result codes 49, 53 and 19; some directories use the last two for disabled and locked accounts.
+                throw new RefusedException(e.getExplanation());
+            }
+        });
+    }
+
+    /** Searches a subtree for at most {@code max} entries, or for all if that is 0. The provider escapes the arguments. */
+    private List<SearchResult> search(String base, String filter, String[] attributes, int max, Object... arguments)
+            throws NamingException {
+        SearchControls controls = new SearchControls(SearchControls.SUBTREE_SCOPE, max, 0, attributes, false, false);
+        List<SearchResult> found = new ArrayList<>();
+        NamingEnumeration<SearchResult> results = context().search(new LdapName(base), filter, arguments, controls);
+        try {
+            while ((max == 0 || found.size() < max) && results.hasMore()) {
+                found.add(results.next());
+            }
+        } catch (PartialResultException e) {
+            // Active Directory ends a search of its root with references to other partitions, which are not followed.
+            // A result code means that the base itself is elsewhere.
+            if (String.valueOf(e.getExplanation()).contains("error code")) {
+                throw e;
+            }
+        } finally {
+            results.close();
+        }
+        return found;
+    }
+
+    private static List<String> values(SearchResult entry, String name) throws NamingException {
+        List<String> values = new ArrayList<>();
+        Attribute attribute = entry.getAttributes().get(name);
+        for (int i = 0; attribute != null && i < attribute.size(); i++) {
+            Object value = attribute.get(i);
+            values.add(value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value.toString());
+        }
+        return values;
+    }
+
+    private void step(String name, Action<String> action) throws IOException, RefusedException {
+        step(name, action, detail -> detail);
+    }
+
+    private <T> T step(String name, Action<T> action, Function<T, String> detail) throws IOException, RefusedException {
+        try {
+            T result = action.run();
+            steps.accept(new Step(url.toString(), name, true, detail.apply(result)));
+            return result;
+        } catch (RefusedException e) {
+            steps.accept(new Step(url.toString(), name, false, String.valueOf(e.getMessage())));
+            throw e;
+        } catch (NamingException | IOException | IllegalArgumentException e) {
+            String cause = UntrustedText.sanitize(Objects.requireNonNullElse(socket.exceeded(), cause(e)), 300);
+            steps.accept(new Step(url.toString(), name, false, cause));
+            throw new IOException(url + ", " + name + ": " + cause, e);
+        }
+    }
+
+    private static String cause(Throwable failure) {
+        Throwable deeper = failure.getCause();
+        if (deeper != null) {
+            return cause(deeper);
+        }
+        if (failure instanceof GeneralSecurityException) {
+            return "its certificate is not accepted: " + failure.getMessage();
+        }
+        return failure instanceof UnknownHostException
+                ? "unknown host"
+                : Objects.requireNonNullElse(failure.getMessage(), "the connection was closed");
+    }
+
+    private LdapContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public void close() {
+        try (socket) {
+            if (context != null) {
+                context.close();
+            }
+        } catch (NamingException | IOException e) {
+            LOG.debug("LDAP connection not closed in order: url={}", url, e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.registry.server.ldap;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.ExternalLogins;
+import io.registry.server.auth.GroupRoles;
+import io.registry.server.feature.Feature;
+import io.registry.server.feature.NodeContext;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Adds the directory as a login source, and the call that tests its settings. */
+public final class LdapFeature implements Feature {
+
+    private static final Param<String> USER =
+            bounded(Param.text("username", "A user to look up, with groups and roles."));
+    private static final Param<String> PASSWORD = bounded(
+            Param.text("password", "That user's password, to check it too.").untrimmed());
+
+    private record LdapReport(boolean ok, List<LdapConnection.Step> steps) {}
+
+    private final @Nullable Directory directory;
+    private final GroupRoles roles;
+
+    /** {@code config} is null while LDAP is off. */
+    public LdapFeature(NodeContext node, @Nullable LdapConfig config, ExternalLogins logins) {
+        this.directory = config == null ? null : new Directory(config, node.nanos());
+        this.roles = logins.groupRoles();
+        if (directory != null) {
+            logins.add(directory);
+        }
+    }
+
+    private static Param<String> bounded(Param<String> param) {
+        return param.map(text -> {
+            if (text.length() > Directory.TEXT_MAX) {
+                throw param.refusal(text.length() + " characters", "at most " + Directory.TEXT_MAX);
+            }
+            return text;
+        });
+    }
+
+    @Override
+    public void routes(Routes routes) {
+        routes.under("/v3/auth/ldap", Access.ADMINISTER).post("/test", testOperation());
+    }
+
+    private Operation testOperation() {
+        return Operation.of("Tests this member's LDAP settings step by step, at every address.", this::test)
+                .params(USER, PASSWORD)
+                .returns(LdapReport.class);
+    }
+
+    private Response test(HttpCall call) {
+        String user = call.params().get(USER);
+        String password = call.params().get(PASSWORD);
+        if (directory == null) {
+            throw new RegistryException(
+                    ErrorCode.ILLEGAL_STATE, "LDAP is off (expected: a server with registry.access.ldap.url)");
+        }
+        if (user == null && password != null) {
+            throw PASSWORD.refusal("***", "only together with username");
+        }
+        List<LdapConnection.Step> steps = directory.test(user, password, roles);
+        return RecordJson.success(new LdapReport(steps.stream().allMatch(LdapConnection.Step::ok), steps));
+    }
+}

@@ -1,0 +1,188 @@
+package io.registry.server.oidc;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.DefaultJOSEProcessor;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWT;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.JWTClaimsSetVerifier;
+import io.registry.server.auth.LoginSource;
+import java.text.ParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies the JWTs of the OpenID provider, and reads the user from their claims.
+ *
+ * <p><b>Threading</b>: thread-safe. Blocks only for keys, and only a caller that allows it.
+ */
+final class Provider implements LoginSource {
+
+    static final int CLOCK_SKEW_SECONDS = 30;
+    private static final int TOKEN_MAX = 16_384;
+    private static final int SUBJECT_MAX = 255;
+
+    private static final Set<JWSAlgorithm> ALGORITHMS = Stream.concat(
+                    JWSAlgorithm.Family.RSA.stream(), JWSAlgorithm.Family.EC.stream())
+            .collect(Collectors.toSet());
+
+    private static final DefaultJOSEObjectTypeVerifier<SecurityContext> TYPES = new DefaultJOSEObjectTypeVerifier<>(
+            JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), new JOSEObjectType("application/at+jwt"), null);
+
+    /** The claims of a JWT, and the keys that it was verified with. */
+    record Verified(JWTClaimsSet claims, JWKSet keys) {}
+
+    private final OidcConfig config;
+    private final ProviderDiscovery discovery;
+    private final LongSupplier wallMillis;
+    private final DefaultJWTClaimsVerifier<SecurityContext> bearerClaims;
+
+    Provider(OidcConfig config, ProviderDiscovery discovery, LongSupplier wallMillis) {
+        this.config = config;
+        this.discovery = discovery;
+        this.wallMillis = wallMillis;
+        // Nimbus asks these sets for null, which immutable ones reject.
+        this.bearerClaims = new DefaultJWTClaimsVerifier<>(
+                new HashSet<>(config.audiences()),
+                new JWTClaimsSet.Builder().issuer(config.issuer()).build(),
+                new HashSet<>(List.of("sub", "exp")),
+                null);
+        this.bearerClaims.setMaxClockSkew(CLOCK_SKEW_SECONDS);
+    }
+
+    @Override
+    public String name() {
+        return "oidc";
+    }
+
+    @Override
+    public LoginSource.Status status() {
+        return new LoginSource.Status(name(), config.issuer(), discovery.problem());
+    }
+
+    @Override
+    public boolean takesTokens() {
+        return !config.audiences().isEmpty();
+    }
+
+    @Override
+    public @Nullable Bearer checkToken(String token, boolean mayBlock) throws RefusedException {
+        if (token.length() > TOKEN_MAX) {
+            throw new RefusedException(token.length() + " characters (expected: at most " + TOKEN_MAX + ")");
+        }
+        SignedJWT jwt;
+        try {
+            jwt = SignedJWT.parse(token);
+        } catch (ParseException | RuntimeException notAJwt) {
+            return null;
+        }
+        return ALGORITHMS.contains(jwt.getHeader().getAlgorithm()) ? bearer(verify(jwt, bearerClaims, mayBlock)) : null;
+    }
+
+    // The keys are the same object until they change.
+    @SuppressWarnings("ReferenceEquality")
+    private Bearer bearer(Verified verified) throws RefusedException {
+        JWKSet keys = verified.keys();
+        long end = verified.claims()
+                .getExpirationTime()
+                .toInstant()
+                .plusSeconds(CLOCK_SKEW_SECONDS)
+                .getEpochSecond();
+        return new Bearer(
+                user(verified.claims().getClaims()),
+                () -> wallMillis.getAsLong() / 1000 < end
+                        && discovery.current(false).keys() == keys);
+    }
+
+    /** Checks the claims first, so that an expired or foreign token neither costs a signature check nor loads keys. */
+    Verified verify(JWT jwt, JWTClaimsSetVerifier<?> rules, boolean mayBlock) throws RefusedException {
+        if (!(jwt instanceof SignedJWT signed)
+                || !ALGORITHMS.contains(signed.getHeader().getAlgorithm())) {
+            throw new RefusedException(
+                    "alg: " + jwt.getHeader().getAlgorithm() + " (expected: an RSA or ECDSA signature)");
+        }
+        JWTClaimsSet claims;
+        try {
+            TYPES.verify(signed.getHeader().getType(), null);
+            claims = signed.getJWTClaimsSet();
+            rules.verify(claims, null);
+        } catch (BadJOSEException e) {
+            throw new RefusedException(String.valueOf(e.getMessage()));
+        } catch (ParseException | RuntimeException e) {
+            throw new RefusedException("JWT has malformed claims");
+        }
+        // Nimbus counts a claim as present whose value is null.
+        if (claims.getExpirationTime() == null) {
+            throw new RefusedException("JWT has no exp claim");
+        }
+        JWKSet keys = discovery.current(mayBlock).keys();
+        if (!isSignedBy(signed, keys)) {
+            keys = discovery.reloaded(mayBlock).keys();
+            if (!isSignedBy(signed, keys)) {
+                throw new RefusedException("JWT signature matches no key of the provider");
+            }
+        }
+        return new Verified(claims, keys);
+    }
+
+    private static boolean isSignedBy(SignedJWT jwt, JWKSet keys) {
+        DefaultJOSEProcessor<SecurityContext> processor = new DefaultJOSEProcessor<>();
+        processor.setJWSTypeVerifier(TYPES);
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        try {
+            processor.process(jwt, null);
+            return true;
+        } catch (BadJOSEException | JOSEException mismatch) {
+            return false;
+        }
+    }
+
+    LoginSource.User user(Map<String, Object> claims) throws RefusedException {
+        if (!(claims.get("sub") instanceof String subject) || subject.isBlank() || subject.length() > SUBJECT_MAX) {
+            throw new RefusedException("JWT sub claim rejected (expected: 1 to " + SUBJECT_MAX + " characters)");
+        }
+        String login = Stream.of(config.usernameClaim(), "email")
+                .flatMap(name -> texts(claim(claims, name)))
+                .findFirst()
+                .orElse(subject);
+        Set<String> groups = config.groupsClaims().stream()
+                .flatMap(name -> texts(claim(claims, name)))
+                .collect(Collectors.toUnmodifiableSet());
+        return new LoginSource.User(config.issuer() + " " + subject, login, groups);
+    }
+
+    boolean hasGroups(Map<String, Object> claims) {
+        return config.groupsClaims().stream().anyMatch(name -> claim(claims, name) != null);
+    }
+
+    /** A dot leads into an object, unless it is part of a name, as in claims that are named by a URL. */
+    private static @Nullable Object claim(Map<?, ?> claims, String path) {
+        Object value = claims.get(path);
+        for (int dot = path.indexOf('.'); value == null && dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner) {
+                value = claim(inner, path.substring(dot + 1));
+            }
+        }
+        return value;
+    }
+
+    private static Stream<String> texts(@Nullable Object claim) {
+        Stream<?> values = claim instanceof List<?> list ? list.stream() : Stream.ofNullable(claim);
+        return values.filter(String.class::isInstance).map(String.class::cast).filter(text -> !text.isBlank());
+    }
+}

@@ -1,0 +1,176 @@
+package io.registry.server.oidc;
+
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.oauth2.sdk.ParseException;
+import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads the provider's endpoints and keys in the background. The last ones stay in use while it is down.
+ *
+ * <p><b>Threading</b>: thread-safe. Loads run on the one thread of the scheduler.
+ */
+final class ProviderDiscovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProviderDiscovery.class);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    /** After a load that a caller has asked for; anybody can send a token with an unknown key. */
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    private static final int WAITING_MAX = 16;
+
+    /** {@code keys} stays the same object until the keys change. */
+    record Published(OIDCProviderMetadata metadata, JWKSet keys) {}
+
+    private final OidcConfig config;
+    private final ProviderClient client;
+    private final ScheduledExecutorService scheduler;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+    /** Opens when the requested load ends, and is removed after the pause. */
+    private final AtomicReference<@Nullable CountDownLatch> requested = new AtomicReference<>();
+
+    private volatile @Nullable Published published;
+    private volatile @Nullable String problem;
+
+    ProviderDiscovery(OidcConfig config, ProviderClient client, ScheduledExecutorService scheduler) {
+        this.config = config;
+        this.client = client;
+        this.scheduler = scheduler;
+    }
+
+    void start() {
+        scheduler.execute(this::refresh);
+    }
+
+    private void refresh() {
+        load();
+        after(problem == null ? config.keysRefresh() : RETRY, this::refresh);
+    }
+
+    private void after(Duration delay, Runnable task) {
+        var unused = scheduler.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Nullable
+    String problem() {
+        return problem;
+    }
+
+    /** Returns what was loaded last; before the first load, it is like {@link #reloaded}. */
+    Published current(boolean mayBlock) {
+        Published known = published;
+        return known == null ? reloaded(mayBlock) : known;
+    }
+
+    /**
+     * Asks the provider again, unless that has just been done.
+     *
+     * @throws RegistryException {@code NOT_READY} if that has failed or has not ended
+     */
+    Published reloaded(boolean mayBlock) {
+        CountDownLatch mine = new CountDownLatch(1);
+        CountDownLatch load = requested.compareAndExchange(null, mine);
+        if (load == null) {
+            load = mine;
+            scheduler.execute(() -> {
+                load();
+                mine.countDown();
+                after(PAUSE, () -> requested.set(null));
+            });
+        }
+        boolean ended = load.getCount() == 0 || (mayBlock && await(load));
+        String failure = problem;
+        Published known = published;
+        if (!ended || failure != null || known == null) {
+            throw unavailable(failure == null ? "still waiting for the keys of " + config.issuer() : failure);
+        }
+        return known;
+    }
+
+    private boolean await(CountDownLatch load) {
+        if (!waiting.tryAcquire()) {
+            return false;
+        }
+        try {
+            // A load makes two requests.
+            return load.await(2 * config.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            waiting.release();
+        }
+    }
+
+    private void load() {
+        try {
+            OIDCProviderMetadata metadata = metadata();
+            JWKSet keys = JWKSet.parse(client.get(metadata.getJWKSetURI())).toPublicJWKSet();
+            Published before = published;
+            if (before != null && problem == null && before.keys().equals(keys)) {
+                keys = before.keys();
+            } else {
+                LOG.info("OIDC keys loaded: issuer={} keys={}", config.issuer(), keys.size());
+            }
+            published = new Published(metadata, keys);
+            problem = null;
+        } catch (IOException e) {
+            failed(String.valueOf(e.getMessage()));
+        } catch (ParseException | java.text.ParseException | RuntimeException e) {
+            // Nimbus also throws unchecked exceptions for malformed documents.
+            failed(config.issuer() + ": malformed discovery document or keys: " + e.getMessage());
+        }
+    }
+
+    private OIDCProviderMetadata metadata() throws IOException, ParseException {
+        URI document = URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
+        OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(client.get(document));
+        if (!metadata.getIssuer().getValue().equals(config.issuer())) {
+            throw new IOException(
+                    "it names the issuer " + metadata.getIssuer() + " (expected: exactly " + config.issuer() + ")");
+        }
+        checkEndpoint("jwks_uri", metadata.getJWKSetURI());
+        if (config.console() != null) {
+            checkEndpoint("authorization_endpoint", metadata.getAuthorizationEndpointURI());
+            checkEndpoint("token_endpoint", metadata.getTokenEndpointURI());
+            if (metadata.getUserInfoEndpointURI() != null) {
+                checkEndpoint("userinfo_endpoint", metadata.getUserInfoEndpointURI());
+            }
+        }
+        return metadata;
+    }
+
+    private void checkEndpoint(String name, @Nullable URI uri) throws IOException {
+        String schemes = config.issuer().startsWith("https:") ? "https" : "https?";
+        if (uri == null || !String.valueOf(uri.getScheme()).matches(schemes)) {
+            throw new IOException(name + ": " + uri + " (expected: a URL, with https if the issuer has it)");
+        }
+    }
+
+    private void failed(String cause) {
+        String line = UntrustedText.sanitize(cause, 400);
+        if (!line.equals(problem)) {
+            LOG.warn("OIDC provider unavailable: {}", line);
+        }
+        problem = line;
+    }
+
+    static RegistryException unavailable(String cause) {
+        return new RegistryException(ErrorCode.NOT_READY, "the OIDC provider is unavailable: " + cause);
+    }
+}

@@ -1,0 +1,414 @@
+package io.registry.server.e2e.access;
+
+import static io.registry.server.e2e.access.SignIns.assertAnswer;
+import static io.registry.server.e2e.access.SignIns.header;
+import static io.registry.server.e2e.access.SignIns.json;
+import static io.registry.server.e2e.access.SignIns.token;
+import static io.registry.server.testkit.TestDirectory.password;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.OctetSequenceKey;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.unboundid.ldap.sdk.ModificationType;
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.LogCapture;
+import io.registry.server.testkit.Message;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestDirectory;
+import io.registry.server.testkit.TestProvider;
+import java.net.URLEncoder;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import no.nav.security.mock.oauth2.http.OAuth2HttpRequest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+
+/** LDAP and OIDC beside local users, in a cluster of two. Every password and secret begins with {@code hush}. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CompanyLoginTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final String DENIED = "authorization failed";
+
+    private TestDirectory directory;
+    private TestProvider provider;
+    private TestCluster cluster;
+    private SignIns at;
+    private AdminHttp admin;
+
+    @BeforeAll
+    void start() throws Exception {
+        directory = new TestDirectory();
+        provider = new TestProvider();
+        cluster = TestCluster.start(
+                2,
+                provider.options(
+                        SignIns.CONSOLE,
+                        TestDirectory.options(
+                                directory.port(),
+                                "--registry.access.mode=required",
+                                "--registry.access.oidc.groups-claim=groups,realm_access.roles",
+                                "--registry.access.group-roles=ops=ROLE_ADMIN,dev=apps")));
+        at = new SignIns(cluster.node(0));
+        admin = new AdminHttp(cluster.node(0));
+        Await.until(
+                "the role has its permission",
+                SOON,
+                () -> admin.exchange(
+                                        "POST",
+                                        "/v3/auth/permission",
+                                        "role",
+                                        "apps",
+                                        "resource",
+                                        "public:*:*",
+                                        "action",
+                                        "rw")
+                                .statusCode()
+                        == 200);
+        Await.until(
+                "the provider is known",
+                SOON,
+                () -> at.send("GET", "/v1/auth/oidc/login").statusCode() == 302);
+    }
+
+    @AfterEach
+    void restoreProvider() {
+        provider.restore();
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+        provider.close();
+        directory.close();
+    }
+
+    private JsonNode byProvider(String subject, String name, String... groups) {
+        provider.expect(subject, Map.of("preferred_username", name, "groups", List.of(groups)));
+        return at.byProvider();
+    }
+
+    private static String name(JsonNode login) {
+        return login.path("username").asString();
+    }
+
+    @Test
+    void anExternalUserNamedNacosGainsNothingAndNoLocalPasswordFitsOne() throws Exception {
+        directory.person("nacos");
+
+        for (JsonNode login : List.of(at.byDirectory("nacos"), byProvider("1", "nacos", "ROLE_ADMIN", "apps"))) {
+            assertThat(name(login)).isIn("ldap/nacos", "oidc/nacos");
+            assertThat(login.path("tokenTtl").asInt()).isEqualTo(3600);
+            assertAnswer(at.list(token(login)), 403, DENIED);
+            assertAnswer(
+                    admin.exchange("PUT", "/v3/auth/user", "username", name(login), "newPassword", "hush-local"),
+                    400,
+                    "");
+            for (String local : List.of("hush-local", "nacos", Administrator.PASSWORD)) {
+                assertAnswer(at.login(name(login), local), 403, "user not found");
+            }
+        }
+        assertAnswer(at.list(provider.jwt(provider.claims("nacos"))), 403, DENIED);
+        assertAnswer(at.login("nacos", Administrator.PASSWORD), 200, "\"globalAdmin\":true,\"username\":\"nacos\"");
+    }
+
+    @Test
+    void anIdentityFollowsTheEntryOrSubjectAndNotTheName() throws Exception {
+        String dn = directory.person("bea");
+        for (String spelling : List.of("BEA", "bea", " Bea ", "ldap/bea")) {
+            assertThat(name(json(at.login(spelling, password("bea"))))).isEqualTo("ldap/bea");
+        }
+        directory.server().modifyDN(dn, "uid=beate", true, "ou=people," + TestDirectory.BASE);
+        directory.person("bea");
+
+        assertThat(name(json(at.login("beate", password("bea"))))).isEqualTo("ldap/bea");
+        assertThat(name(at.byDirectory("bea"))).startsWith("ldap/bea~");
+
+        String namesake = provider.jwt(provider.claims("3").claim("preferred_username", "bea"));
+        assertAnswer(at.list(namesake), 403, DENIED);
+        assertThat(name(byProvider("2", "Bea"))).isEqualTo("oidc/bea").isEqualTo(name(byProvider("2", "beate")));
+        admin.send("POST", "/v3/auth/role", "username", "oidc/bea", "role", "apps");
+        assertAnswer(at.list(provider.jwt(provider.claims("2"))), 200, "");
+        assertAnswer(at.list(namesake), 403, DENIED);
+    }
+
+    @Test
+    void leavingAGroupRemovesItsRoleAtTheNextLogin() throws Exception {
+        String dn = directory.person("carl", "ops", "dev");
+        List<String> earlier = List.of(token(at.byDirectory("carl")), token(byProvider("4", "carl", "ops", "dev")));
+        earlier.forEach(token -> assertAnswer(at.as(token, "GET", "/v3/auth/source/list"), 200, provider.issuer()));
+
+        directory.member(ModificationType.DELETE, "ops", dn);
+        at.byDirectory("carl");
+        byProvider("4", "carl", "dev");
+        assertAnswer(at.list(provider.jwt(provider.claims("4", "ops"))), 200, "");
+
+        for (String token : earlier) {
+            assertAnswer(at.as(token, "GET", "/v3/auth/source/list"), 403, DENIED);
+            assertAnswer(at.list(token), 200, "");
+        }
+    }
+
+    @Test
+    void theLdapTestNamesEachStepAndStoresNobody() throws Exception {
+        directory.person("dora", "dev");
+
+        JsonNode report = json(admin.exchange(
+                        "POST", "/v3/auth/ldap/test", "username", "dora", "password", password("dora")))
+                .path("data");
+
+        assertThat(report.path("ok").asBoolean()).isTrue();
+        assertThat(report.findValuesAsString("step"))
+                .containsExactly("connect", "bind", "base", "user", "groups", "roles", "password");
+        assertThat(report.findValuesAsString("detail")).contains("Dev", "apps");
+        assertThat(admin.send("GET", "/v3/auth/account/list")).doesNotContain("dora");
+        assertAnswer(
+                admin.post("/v3/auth/ldap/test", "username=dora&password=hush"),
+                200,
+                "\"step\":\"password\",\"ok\":false");
+        assertAnswer(admin.post("/v3/auth/ldap/test", "password=hush"), 400, "only together with username");
+    }
+
+    @Test
+    void aSignInBegunOnOneMemberEndsOnAnotherBehindAProxy() {
+        for (int first = 0; first < 2; first++) {
+            SignIns one = new SignIns(cluster.node(first));
+            provider.expect("emil" + first, Map.of("realm_access", Map.of("roles", List.of("dev"))));
+
+            HttpResponse<String> callback = new SignIns(cluster.node(1 - first)).callback(one.visitProvider());
+            HttpResponse<String> collected = one.collect(callback);
+
+            assertAnswer(one.list(token(json(collected))), 200, "");
+            assertThat(header(callback, "Location")).isEqualTo(SignIns.CONSOLE + "#/?login=oidc");
+            assertThat(header(callback, "Set-Cookie"))
+                    .startsWith("__Host-")
+                    .contains("HttpOnly", "Secure", "SameSite=Lax");
+            assertThat(header(collected, "Set-Cookie")).contains("Max-Age=0");
+            assertAnswer(one.send("GET", "/v3/auth/account", "Cookie", SignIns.cookie(callback)), 403, "needs a login");
+        }
+        assertThat(provider.requests("authorize").get(0).getUrl().queryParameter("code_challenge_method"))
+                .isEqualTo("S256");
+        assertThat(provider.requests("token").get(0).getBody()).contains("code_verifier=");
+    }
+
+    @Test
+    void aCallbackWorksOnceAndOnlyInItsBrowser() {
+        SignIns.Return browser = at.visitProvider();
+
+        assertAnswer(at.send("GET", browser.path()), 403, "state");
+        assertAnswer(
+                at.callback(
+                        new SignIns.Return(browser.path(), at.visitProvider().cookie())),
+                403,
+                "state");
+        Map.of("state=x", "state", "iss=other&state=", "iss: other", "error=access_denied&state=", "access_denied")
+                .forEach((change, error) -> assertAnswer(
+                        at.callback(new SignIns.Return(browser.path().replace("state=", change), browser.cookie())),
+                        403,
+                        error));
+        assertAnswer(at.callback(browser), 302, "");
+        assertAnswer(at.collect(at.callback(browser)), 403, "sign-in refused");
+        for (String content : List.of("TOKEN.", "TOKEN.%", "TOKEN.YS5iLmM", "FAILURE.=")) {
+            assertAnswer(
+                    at.send("POST", "/v1/auth/oidc/session", "Cookie", "__Host-registry-sign-in=" + content), 403, "");
+        }
+    }
+
+    @Test
+    void faultyIdTokensAreRefused() throws Exception {
+        Map.of("issuer", Map.of("iss", "other"), "audience", Map.of("aud", "other"), "nonce", Map.of("nonce", "other"))
+                .forEach((error, claims) -> {
+                    provider.expect("faulty", claims);
+                    assertAnswer(at.callback(at.visitProvider()), 403, error);
+                });
+        SignIns.Return browser = at.visitProvider();
+        List<OAuth2HttpRequest> visits = provider.requests("authorize");
+        JWTClaimsSet.Builder claims = provider.claims("faulty")
+                .audience(TestProvider.CLIENT)
+                .claim("iat", 1)
+                .claim("nonce", visits.get(visits.size() - 1).getUrl().queryParameter("nonce"));
+        for (String token : badlySigned(claims)) {
+            answerWith(token);
+            assertAnswer(at.callback(browser), 403, "signature");
+        }
+        answerWith(provider.jwt(claims.claim("exp", 2)));
+        assertAnswer(at.callback(browser), 403, "Expired");
+        provider.replace("token", "<html>");
+        assertAnswer(at.callback(browser), 503, "malformed");
+        provider.replace("token", " ".repeat(600_000));
+        assertAnswer(at.callback(browser), 503, "more than 512 KB");
+    }
+
+    private void answerWith(String idToken) {
+        provider.replace(
+                "token", "{\"access_token\":\"a\",\"token_type\":\"Bearer\",\"id_token\":\"" + idToken + "\"}");
+    }
+
+    /** Unsigned, symmetrically signed with the public key, and with the signature of another, valid token. */
+    private List<String> badlySigned(JWTClaimsSet.Builder claims) throws JOSEException {
+        JWK shared = new OctetSequenceKey.Builder(
+                        provider.key().toRSAKey().toPublicKey().getEncoded())
+                .keyID(provider.key().getKeyID())
+                .build();
+        String valid = provider.jwt(provider.claims("valid", "dev"));
+        assertAnswer(at.list(valid), 200, "");
+        return List.of(
+                new PlainJWT(claims.build()).serialize(),
+                TestProvider.sign(claims, shared, JWSAlgorithm.HS256),
+                provider.jwt(claims).replaceFirst("\\.[^.]*$", valid.substring(valid.lastIndexOf('.'))));
+    }
+
+    @Test
+    void groupsMayComeFromUserInfoOfTheSameSubject() {
+        provider.replace("userinfo", "{\"sub\":\"5\",\"email\":\"finn@example.org\",\"groups\":\"ops\"}");
+
+        provider.expect("5", Map.of());
+        assertThat(at.byProvider().toString()).contains("\"globalAdmin\":true", "oidc/finn@example.org");
+        provider.expect("6", Map.of());
+        assertAnswer(at.callback(at.visitProvider()), 403, "another subject");
+    }
+
+    @Test
+    void httpGrpcAndEurekaGiveTheSameVerdicts() throws Exception {
+        directory.person("gina", "dev");
+        directory.person("guest");
+        List<String> refused = new ArrayList<>(badlySigned(provider.claims("app", "dev")));
+        refused.addAll(List.of(
+                token(at.byDirectory("guest")), provider.jwt(provider.claims("app", "DEV")), "bnVsbA.bnVsbA.bnVsbA"));
+        Object[][] faults = {
+            {"iss", "other"},
+            {"aud", TestProvider.CLIENT},
+            {"aud", null},
+            {"exp", 1},
+            {"exp", null},
+            {"exp", "never"},
+            {"nbf", 1L << 40},
+            {"sub", null}
+        };
+        for (Object[] fault : faults) {
+            refused.add(provider.jwt(
+                    provider.claims("app", "dev").serializeNullClaims(true).claim((String) fault[0], fault[1])));
+        }
+
+        for (String token : List.of(
+                provider.jwt(provider.claims("app", "dev")),
+                token(at.byDirectory("gina")),
+                token(byProvider("7", "gina", "dev")))) {
+            assertThat(at.register(token).resultCode()).isEqualTo(200);
+            assertAnswer(at.list(token), 200, "");
+            assertAnswer(at.as(token, "DELETE", "/eureka/apps/ORDERS/absent"), 404, "");
+        }
+        for (String token : refused) {
+            assertAnswer(at.list(token), 403, "");
+            assertThat(at.as(token, "DELETE", "/eureka/apps/ORDERS/absent").statusCode())
+                    .isIn(401, 403);
+            // While the keys are loaded again, gRPC asks for a retry.
+            Await.until("gRPC refuses", SOON, () -> {
+                Message answer = at.register(token);
+                assertThat(answer.resultCode()).isNotEqualTo(200);
+                return answer.errorCode() == 403;
+            });
+        }
+        assertAnswer(
+                at.send(
+                        "GET",
+                        "/eureka/apps?username=gina&password="
+                                + URLEncoder.encode(password("gina"), StandardCharsets.UTF_8),
+                        "Accept",
+                        "application/json"),
+                200,
+                "");
+    }
+
+    @Test
+    void rotatedKeysWorkWithoutARestartAndCachedTokensEnd() throws Exception {
+        String old = provider.jwt(provider.claims("app", "dev"));
+        assertAnswer(at.list(old), 200, "");
+        JWK next = new ECKeyGenerator(Curve.P_256).keyID("next").generate();
+        String rotated = TestProvider.sign(provider.claims("app", "dev"), next, JWSAlgorithm.ES256);
+
+        provider.replace("jwks", new JWKSet(next).toString());
+
+        Await.until("the new key works", SOON, () -> at.register(rotated).resultCode() == 200);
+        int loads = provider.requests("jwks").size();
+        for (int i = 0; i < 50; i++) {
+            assertAnswer(at.list(old), 403, "matches no key");
+        }
+        assertThat(provider.requests("jwks")).hasSizeLessThan(loads + 25);
+
+        // Three seconds are left of the tolerance for clocks.
+        String expiring = TestProvider.sign(
+                provider.claims("app", "dev").claim("exp", Instant.now().getEpochSecond() - 27),
+                next,
+                JWSAlgorithm.ES256);
+        assertAnswer(at.list(expiring), 200, "");
+        Await.until("it expires", SOON, () -> at.list(expiring).body().contains("Expired JWT"));
+        provider.restore();
+        Await.until("the first key works again", SOON, () -> at.list(old).statusCode() == 200);
+    }
+
+    @Test
+    void historyAndAuditNameTheUserAndNoLogHoldsASecret() throws Exception {
+        directory.person("hana", "dev");
+        try (LogCapture log = LogCapture.of("io.registry")) {
+            assertAnswer(at.login("hana", "hush-mistyped"), 403, "");
+            provider.expect("hana", Map.of("groups", List.of("dev")));
+            SignIns.Return browser = at.visitProvider();
+            List<String> tokens = List.of(
+                    token(json(at.collect(at.callback(browser)))),
+                    token(at.byDirectory("hana")),
+                    provider.jwt(provider.claims("pipeline", "dev")));
+            assertAnswer(at.callback(browser), 403, "");
+            for (String token : tokens) {
+                assertAnswer(
+                        at.as(
+                                token,
+                                "POST",
+                                "/v3/admin/cs/config?groupName=G&dataId=app&content=" + tokens.indexOf(token)),
+                        200,
+                        "");
+            }
+
+            String[] users = {"oidc/hana", "ldap/hana", "oidc/pipeline"};
+            assertThat(admin.send(
+                            "GET",
+                            "/v3/admin/cs/history/list",
+                            "groupName",
+                            "G",
+                            "dataId",
+                            "app",
+                            "pageNo",
+                            1,
+                            "pageSize",
+                            10))
+                    .contains(users);
+            Supplier<String> audit = () -> admin.send("GET", "/v3/admin/core/ops/flight", "limit", 1000);
+            Await.until("the audit log is written", SOON, () -> audit.get().contains("oidc/pipeline"));
+            assertThat(audit.get()).contains(users).contains("/v1/auth/oidc/callback");
+            assertThat(audit.get() + log.all())
+                    .contains("user=hana", "error code 49")
+                    .doesNotContain("hush", "eyJ", browser.path().replaceAll(".*code=|&.*", ""));
+        }
+    }
+}

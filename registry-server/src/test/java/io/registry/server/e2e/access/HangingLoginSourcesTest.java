@@ -1,0 +1,112 @@
+package io.registry.server.e2e.access;
+
+import static io.registry.server.e2e.access.SignIns.assertAnswer;
+import static io.registry.server.e2e.access.SignIns.json;
+import static io.registry.server.e2e.access.SignIns.token;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.TestDirectory;
+import io.registry.server.testkit.TestProvider;
+import io.registry.server.testkit.TestServer;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Directory and provider accept connections and never answer. */
+@Tag("slow")
+class HangingLoginSourcesTest {
+
+    private static final Duration SOON = Duration.ofSeconds(40);
+
+    /** The timeouts outlast the test, so whatever is answered has not waited for either. */
+    @Test
+    void theServerStartsAndServesWhileABoundedNumberOfLoginsWait() throws Exception {
+        try (TestDirectory directory = new TestDirectory();
+                CutProxy link = CutProxy.to(directory.port());
+                TestProvider provider = new TestProvider()) {
+            directory.person("alice", "ops");
+            String jwt = provider.jwt(provider.claims("app", "ops"));
+            link.silence();
+            provider.network().silence();
+            try (TestServer server = start(link, provider, "mode=required", "60s")) {
+                SignIns at = new SignIns(server);
+                List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
+                for (int i = 0; i < 45; i++) {
+                    calls.add(at.start("POST", "/v1/auth/login?password=hush&username=user" + i));
+                    calls.add(at.start("GET", "/v3/auth/user/list?accessToken=" + jwt));
+                }
+                Await.until(
+                        "only 32 wait for the directory, and 16 for the provider", SOON, () -> waiting(calls) == 48);
+
+                String local = token(json(at.login("nacos", Administrator.PASSWORD)));
+                String apiToken = json(at.as(local, "POST", "/v3/auth/token?username=nacos&name=ci"))
+                        .at("/data/token")
+                        .asString();
+                for (String token : List.of(local, apiToken, token(json(at.login("nacos", apiToken))))) {
+                    assertThat(at.register(token).resultCode()).isEqualTo(200);
+                }
+                assertThat(at.register(jwt).text("message")).contains("the OIDC provider is unavailable");
+                assertThat(waiting(calls)).isEqualTo(48);
+
+                link.cut();
+                provider.network().cut();
+                calls.forEach(call -> assertAnswer(call.join(), 503, " is unavailable: "));
+                link.restore();
+                provider.network().restore();
+                String external = token(at.byDirectory("alice"));
+                Await.until("the provider is back", SOON, () -> at.list(jwt).statusCode() == 200);
+
+                link.silence();
+                provider.network().silence();
+                for (String token : List.of(external, jwt, provider.jwt(provider.claims("new", "ops")))) {
+                    assertThat(at.register(token).resultCode()).isEqualTo(200);
+                }
+            }
+        }
+    }
+
+    @Test
+    void callersLearnTheCauseUnlessTheyNeedNoLogin() throws Exception {
+        try (TestProvider provider = new TestProvider()) {
+            provider.network().silence();
+            try (TestServer server = start(provider.network(), provider, "clients=open", "200ms")) {
+                SignIns at = new SignIns(server);
+                String jwt = provider.jwt(provider.claims("app", "ops"));
+                Await.until(
+                        "the first load has failed",
+                        SOON,
+                        () -> new AdminHttp(server)
+                                .send("GET", "/v3/auth/source/list")
+                                .contains("timed out"));
+
+                assertAnswer(at.login("alice", "hush"), 503, "timed out after 200 ms");
+                assertAnswer(at.send("GET", "/v1/auth/oidc/login"), 503, "openid-configuration: timed out");
+                assertAnswer(at.as(jwt, "GET", "/v3/auth/user/list"), 503, "timed out");
+                assertAnswer(at.list(jwt), 200, "");
+            }
+        }
+    }
+
+    private static TestServer start(CutProxy directory, TestProvider provider, String mode, String timeout) {
+        return TestServer.start(provider.options(
+                SignIns.CONSOLE,
+                TestDirectory.options(
+                        directory.port(),
+                        "--registry.access." + mode,
+                        "--registry.access.group-roles=ops=ROLE_ADMIN",
+                        "--registry.access.ldap.timeout=" + timeout,
+                        "--registry.access.oidc.timeout=" + timeout)));
+    }
+
+    private static long waiting(List<CompletableFuture<HttpResponse<String>>> calls) {
+        return calls.stream().filter(call -> !call.isDone()).count();
+    }
+}

@@ -1,0 +1,305 @@
+package io.registry.server.ldap;
+
+import static io.registry.server.testkit.TestDirectory.BASE;
+import static io.registry.server.testkit.TestDirectory.password;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.unboundid.asn1.ASN1StreamReader;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSearchRequest;
+import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
+import com.unboundid.ldap.protocol.ExtendedResponseProtocolOp;
+import com.unboundid.ldap.protocol.LDAPMessage;
+import com.unboundid.ldap.sdk.Control;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.ModificationType;
+import com.unboundid.ldap.sdk.SearchResultReference;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.auth.GroupRoles;
+import io.registry.server.auth.LoginSource;
+import io.registry.server.auth.LoginSource.RefusedException;
+import io.registry.server.settings.RegistryProperties;
+import io.registry.server.settings.Settings;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.Program;
+import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestDirectory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+
+/** The LDAP client against UnboundID's directory and against OpenLDAP. */
+@Tag("slow")
+class DirectoryTest {
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestCertificates.Pair certificate;
+
+    @SuppressWarnings("NullAway.Init")
+    private static Path authority;
+
+    @BeforeAll
+    static void issue(@TempDir Path files) {
+        TestCertificates certificates = TestCertificates.in(files);
+        certificate = certificates.issue("directory", "RSA");
+        authority = certificates.authority();
+    }
+
+    private static Directory client(String url, String... more) {
+        Map<String, Object> properties = new HashMap<>();
+        Stream.concat(
+                        Stream.of(
+                                "url=" + url,
+                                "base=" + BASE,
+                                "bind-dn=" + TestDirectory.READER,
+                                "bind-password=" + TestDirectory.READER_PASSWORD,
+                                "timeout=30s"),
+                        Stream.of(more))
+                .map(setting -> setting.split("=", 2))
+                .forEach(parts -> properties.put("registry.access.ldap." + parts[0], parts[1]));
+        ConfigurableEnvironment environment = new AbstractEnvironment() {};
+        environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
+        return new Directory(
+                Objects.requireNonNull(RegistryProperties.read(Settings.of(environment))
+                        .access()
+                        .sources()
+                        .ldap()),
+                System::nanoTime);
+    }
+
+    private static String url(int port) {
+        return "ldap://127.0.0.1:" + port;
+    }
+
+    private static LoginSource.User alice(Directory client) throws RefusedException {
+        return client.checkPassword("alice", password("alice"));
+    }
+
+    private static void assertUnavailable(Directory client, String... causes) {
+        assertThatThrownBy(() -> alice(client))
+                .isInstanceOfSatisfying(
+                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY))
+                .hasMessageContainingAll(causes);
+        assertThat(client.status().problem()).contains(causes);
+    }
+
+    @Test
+    void emptyPasswordsFilterSyntaxAndAmbiguousNamesNeverReachABind() throws Exception {
+        try (TestDirectory directory = new TestDirectory()) {
+            String dn = directory.person("alice");
+            Directory client = client(url(directory.port()));
+
+            for (String empty : List.of("", "\0")) {
+                assertThatThrownBy(() -> client.checkPassword("alice", empty)).isInstanceOf(RefusedException.class);
+            }
+            for (String name : List.of("*", "ali*", "alice)(uid=*", "\\61lice", "{0}", "alice\0")) {
+                assertThatThrownBy(() -> client.checkPassword(name, password("alice")))
+                        .hasMessageStartingWith("no entry matches");
+            }
+            for (String twin : List.of("cn=second", "cn=third")) {
+                directory.add(twin, "uid", "alice", "userPassword", password("alice"));
+                assertThatThrownBy(() -> alice(client)).hasMessageStartingWith("several entries match");
+            }
+            assertThat(directory.binds(dn)).isZero();
+        }
+    }
+
+    @Test
+    void entriesLikeThoseOfActiveDirectoryWorkAndReferencesAreNotFollowed() throws Exception {
+        try (TestDirectory other = new TestDirectory();
+                TestDirectory directory = new TestDirectory(config -> {
+                    config.setGenerateOperationalAttributes(false);
+                    config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+                        @Override
+                        public void processSearchRequest(InMemoryInterceptedSearchRequest search) throws LDAPException {
+                            search.sendSearchReference(new SearchResultReference(
+                                    new String[] {url(other.port()) + "/" + BASE}, new Control[0]));
+                        }
+                    });
+                })) {
+            String dn = directory.add(
+                    "CN=Li\\, Alice (R/D),ou=people",
+                    "sAMAccountName",
+                    "Alice",
+                    "objectGUID",
+                    "ab",
+                    "userPassword",
+                    password("alice"),
+                    "memberOf",
+                    "CN=Domain Admins,OU=Groups," + BASE,
+                    "memberOf",
+                    "CN=ops,OU=Lists," + BASE);
+            directory.member(ModificationType.ADD, "dev", dn);
+
+            LoginSource.User user = alice(
+                    client(url(directory.port()), "user-attribute=sAMAccountName", "group-base=ou=groups," + BASE));
+
+            assertThat(user).isEqualTo(new LoginSource.User("6162", "alice", Set.of("Dev", "Domain Admins")));
+            assertThat(other.binds(TestDirectory.READER)).isZero();
+        }
+    }
+
+    @Test
+    void wrongSettingsAndHugeEntriesAreNoWrongPassword() throws Exception {
+        try (TestDirectory directory = new TestDirectory()) {
+            String url = url(directory.port());
+            directory.add("uid=alice", "uid", "alice", "memberOf", "cn=" + "x".repeat(2 << 20));
+
+            assertUnavailable(client(url, "bind-password=old"), "bind: [LDAP: error code 49");
+            assertUnavailable(client(url, "base=ou=none," + BASE), "user: [LDAP: error code 32");
+            assertUnavailable(client(url, "user-filter=(&(uid={0})"), "user: Unbalanced parenthesis");
+            assertUnavailable(client(url, "start-tls=true"), "tls: ");
+            assertUnavailable(client(url), "more than 1 MB");
+        }
+    }
+
+    @Test
+    void theNextAddressTakesOverFromAClosedAndAHangingOne() throws Exception {
+        try (TestDirectory directory = new TestDirectory();
+                CutProxy hanging = CutProxy.to(directory.port())) {
+            directory.person("alice");
+            hanging.silence();
+            Directory client = client(
+                    String.join(",", url(Ports.free()), url(hanging.port()), url(directory.port())), "timeout=1s");
+
+            assertThat(alice(client).login()).isEqualTo("alice");
+            assertUnavailable(client("ldaps://" + hanging.address(), "timeout=100ms"), "timed out after 100 ms");
+        }
+    }
+
+    @Test
+    void aHandshakeThatHangsAfterStartTlsEnds() throws Exception {
+
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            CompletableFuture<Void> login = CompletableFuture.runAsync(() -> assertUnavailable(
+                    client(url(listener.getLocalPort()), "start-tls=true", "timeout=1s"), "tls: timed out"));
+            try (Socket accepted = listener.accept()) {
+                int id = LDAPMessage.readFrom(new ASN1StreamReader(accepted.getInputStream()), false)
+                        .getMessageID();
+                new LDAPMessage(id, new ExtendedResponseProtocolOp(0, null, null, null, null, null))
+                        .encode()
+                        .writeTo(accepted.getOutputStream());
+
+                assertThat(login).succeedsWithin(Duration.ofSeconds(30));
+            }
+        }
+    }
+
+    @Test
+    void openLdapWorksWithTheDefaultsAndOnlyWithAMatchingTrustedCertificate(@TempDir Path files) throws Exception {
+        int plain = Ports.free();
+        int secure = Ports.free();
+        List<String> named = List.of(url(plain), "ldaps://127.0.0.1:" + secure);
+        List<String> unnamed = List.of("ldap://127.0.0.2:" + plain, "ldaps://127.0.0.2:" + secure);
+        Process slapd = slapd(files, String.join(" ", named) + " " + String.join(" ", unnamed));
+        try {
+            Await.until(
+                    "slapd listens",
+                    Duration.ofSeconds(30),
+                    () -> !slapd.isAlive()
+                            || client(url(plain))
+                                    .test(null, null, new GroupRoles(List.of()))
+                                    .get(0)
+                                    .ok());
+            assertThat(client(url(plain)).test(null, null, new GroupRoles(List.of())))
+                    .as(Files.readString(files.resolve("slapd.log")))
+                    .allMatch(LdapConnection.Step::ok);
+            for (String url : named) {
+                Directory client = client(url, "start-tls=true", "trust-certificate=" + authority);
+                LoginSource.User user = alice(client);
+                assertThat(user.groups()).containsExactly("dev", "ops", "unix");
+                assertThat(user.id()).matches("[0-9a-f-]{36}");
+                assertThat(client.checkPassword(" ALICE ", password("alice"))).isEqualTo(user);
+                for (String wrong : List.of("", "wrong")) {
+                    assertThatThrownBy(() -> client.checkPassword("alice", wrong))
+                            .isInstanceOf(RefusedException.class);
+                }
+                assertUnavailable(client(url, "start-tls=true"), "tls: its certificate is not accepted");
+            }
+            for (String url : unnamed) {
+                assertUnavailable(
+                        client(url, "start-tls=true", "trust-certificate=" + authority),
+                        "tls: its certificate is not accepted",
+                        "IP address 127.0.0.2");
+            }
+        } finally {
+            slapd.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Starts Debian's slapd. It takes a DN without a password for an anonymous bind, as Active Directory does. */
+    private static Process slapd(Path files, String urls) throws IOException {
+        Program slapd = Program.assume("slapd");
+        Path config = Files.writeString(files.resolve("slapd.conf"), """
+                include /etc/ldap/schema/core.schema
+                include /etc/ldap/schema/cosine.schema
+                include /etc/ldap/schema/nis.schema
+                allow bind_anon_dn
+                TLSCertificateFile %s
+                TLSCertificateKeyFile %s
+                database ldif
+                directory %s
+                suffix %s
+                rootdn %s
+                rootpw %s
+                access to * by anonymous auth
+                """.formatted(
+                        certificate.certificate(),
+                        certificate.key(),
+                        Files.createDirectory(files.resolve("data")),
+                        BASE,
+                        TestDirectory.READER,
+                        TestDirectory.READER_PASSWORD));
+        Path entries = Files.writeString(files.resolve("entries.ldif"), """
+                dn: dc=example,dc=org
+                objectClass: domain
+
+                dn: ou=people,dc=example,dc=org
+                objectClass: organizationalUnit
+
+                dn: uid=alice,ou=people,dc=example,dc=org
+                objectClass: account
+                objectClass: simpleSecurityObject
+                userPassword: %s
+
+                dn: cn=dev,dc=example,dc=org
+                objectClass: groupOfNames
+                member: uid=alice,ou=people,dc=example,dc=org
+
+                dn: cn=ops,dc=example,dc=org
+                objectClass: groupOfUniqueNames
+                uniqueMember: uid=alice,ou=people,dc=example,dc=org
+
+                dn: cn=unix,dc=example,dc=org
+                objectClass: posixGroup
+                gidNumber: 100
+                memberUid: alice
+                """.formatted(password("alice")));
+        assertThat(slapd.output("-Tadd", "-f", config.toString(), "-l", entries.toString()))
+                .isBlank();
+        return slapd.with("-d", "none", "-f", config.toString(), "-h", urls)
+                .redirectOutput(files.resolve("slapd.log").toFile())
+                .start();
+    }
+}

@@ -1,0 +1,139 @@
+package io.registry.server.testkit;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.factories.DefaultJWSSignerFactory;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import no.nav.security.mock.oauth2.MockOAuth2Server;
+import no.nav.security.mock.oauth2.OAuth2Config;
+import no.nav.security.mock.oauth2.http.OAuth2HttpRequest;
+import no.nav.security.mock.oauth2.http.OAuth2HttpResponse;
+import no.nav.security.mock.oauth2.http.Route;
+import no.nav.security.mock.oauth2.token.DefaultOAuth2TokenCallback;
+import no.nav.security.mock.oauth2.token.KeyProvider;
+import no.nav.security.mock.oauth2.token.OAuth2TokenProvider;
+import okhttp3.Headers;
+
+/** mock-oauth2-server on loopback, behind a proxy that can hang. It signs in whoever {@link #expect} has named. */
+public final class TestProvider implements AutoCloseable {
+
+    public static final String CLIENT = "console";
+    public static final String SECRET = "hush-of-the-client";
+    public static final String AUDIENCE = "registry";
+
+    private static final String REALM = "staff";
+
+    private final KeyProvider keys = new KeyProvider();
+    private final Map<String, String> replaced = new ConcurrentHashMap<>();
+    private final List<OAuth2HttpRequest> requests = new CopyOnWriteArrayList<>();
+    private final MockOAuth2Server server;
+    private final CutProxy proxy;
+
+    public TestProvider() {
+        server = new MockOAuth2Server(
+                new OAuth2Config(false, null, null, false, new OAuth2TokenProvider(keys)), new Route() {
+                    @Override
+                    public boolean match(OAuth2HttpRequest request) {
+                        requests.add(request);
+                        return replaced.containsKey(endpoint(request));
+                    }
+
+                    @Override
+                    public OAuth2HttpResponse invoke(OAuth2HttpRequest request) {
+                        return new OAuth2HttpResponse(
+                                Headers.of("Content-Type", "application/json"),
+                                200,
+                                replaced.get(endpoint(request)),
+                                null);
+                    }
+                });
+        server.start(InetAddress.getLoopbackAddress(), Ports.free());
+        proxy = CutProxy.to(server.baseUrl().port());
+    }
+
+    private static String endpoint(OAuth2HttpRequest request) {
+        return request.getOriginalUrl().encodedPath().replaceFirst(".*/", "");
+    }
+
+    public String issuer() {
+        return "http://" + proxy.address() + "/" + REALM;
+    }
+
+    public CutProxy network() {
+        return proxy;
+    }
+
+    /** Returns the options of a server that uses this provider, and further ones. */
+    public String[] options(String redirectBase, String... more) {
+        Stream<String> own = Stream.of(
+                "issuer=" + issuer(),
+                "client-id=" + CLIENT,
+                "client-secret=" + SECRET,
+                "audience=" + AUDIENCE,
+                "redirect-base=" + redirectBase);
+        return Stream.concat(own.map(option -> "--registry.access.oidc." + option), Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    /** Sets the subject and claims of the tokens for the next code. */
+    public void expect(String subject, Map<String, ?> claims) {
+        server.enqueueCallback(new DefaultOAuth2TokenCallback(REALM, subject, "JWT", null, claims));
+    }
+
+    /** Lets an endpoint, such as {@code jwks} or {@code token}, answer with this JSON until {@link #restore}. */
+    public void replace(String endpoint, String json) {
+        replaced.put(endpoint, json);
+    }
+
+    public void restore() {
+        replaced.clear();
+    }
+
+    public List<OAuth2HttpRequest> requests(String endpoint) {
+        return requests.stream()
+                .filter(request -> endpoint(request).equals(endpoint))
+                .toList();
+    }
+
+    /** Returns the valid claims of an application's token. */
+    public JWTClaimsSet.Builder claims(String subject, String... groups) {
+        return new JWTClaimsSet.Builder()
+                .issuer(issuer())
+                .audience(AUDIENCE)
+                .subject(subject)
+                .claim("groups", List.of(groups))
+                .expirationTime(Date.from(Instant.now().plusSeconds(600)));
+    }
+
+    public JWK key() {
+        return keys.signingKey(REALM);
+    }
+
+    public String jwt(JWTClaimsSet.Builder claims) throws JOSEException {
+        return sign(claims, key(), JWSAlgorithm.RS256);
+    }
+
+    public static String sign(JWTClaimsSet.Builder claims, JWK key, JWSAlgorithm algorithm) throws JOSEException {
+        SignedJWT jwt = new SignedJWT(
+                new JWSHeader.Builder(algorithm).keyID(key.getKeyID()).build(), claims.build());
+        jwt.sign(new DefaultJWSSignerFactory().createJWSSigner(key, algorithm));
+        return jwt.serialize();
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+        server.shutdown();
+    }
+}
