@@ -229,7 +229,7 @@ export class Code {
         ${this.#bom ? toggle(t('byteOrderMark'), this.#keepsBom, setBom) : nothing}
         ${toggle(t('wrapLines'), session.getUseWrapMode(), on => session.setOption('wrap', on))}
         ${this.#secrets().size ? revealButton() : nothing}
-        ${button([icon('search'), t('findAndReplace')], () => editor.execCommand('replace'))}
+        ${button([icon('search'), t('findAndReplace')], () => editor.execCommand(readOnly ? 'find' : 'replace'))}
       </div>
     </div>`;
   }

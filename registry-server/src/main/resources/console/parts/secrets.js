@@ -6,7 +6,7 @@ import {button} from '../ui.js';
 import {linesOf} from './line-ends.js';
 
 /** Its length says nothing about the value. */
-const MASK = '••••••••';
+export const MASK = '••••••••';
 
 const NAMES = 'pass(?:word|wd|phrase|\\b)|pwd|secret|token|credential|(?:api|access|private)[-_.]?key|密码|密钥';
 const CLUE = new RegExp(

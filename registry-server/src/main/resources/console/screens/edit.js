@@ -40,6 +40,7 @@ import {
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
+import {MASK} from '../parts/secrets.js';
 import {link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
 import {badge, button, card, failed, heading, linkButton, loaded, notice, valueOf} from '../ui.js';
@@ -343,6 +344,8 @@ async function save(work, evenIfMalformed = false) {
     document.querySelector('.conflict')?.scrollIntoView();
   } else if (!values.content.trim()) {
     work.stopped = {failure: {status: 400, message: t('emptyText')}};
+  } else if (values.content.includes(MASK) && !draft.base?.content.includes(MASK)) {
+    work.stopped = {failure: {status: 400, message: t('pastedMask', MASK)}};
   } else if (!evenIfMalformed && (malformed || syntax?.failure)) {
     work.stopped = {failure: syntax.failure, bySyntax: true};
     if (syntax.data) work.code.goTo(syntax.data);

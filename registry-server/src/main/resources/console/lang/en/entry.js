@@ -106,6 +106,7 @@ export default {
   // Secrets
   showSecrets: 'Show secrets',
   hideSecrets: 'Hide secrets',
+  pastedMask: 'The text holds a copied mask ({0}). Click “Show secrets”, and put the real value in its place.',
   encryption: 'Encryption',
   'encryption.server': 'AES, shown decrypted',
   'encryption.client': 'By a client, shown as stored',

@@ -102,6 +102,7 @@ export default {
   // Secrets
   showSecrets: '显示敏感值',
   hideSecrets: '隐藏敏感值',
+  pastedMask: '内容中含有复制来的掩码（{0}）。请点击“显示敏感值”，并替换为真实的值。',
   encryption: '加密',
   'encryption.server': 'AES，已解密显示',
   'encryption.client': '由客户端加密，显示为密文',

@@ -268,6 +268,10 @@ class EditorIT extends BrowserSuite {
 
         focusText(name);
         press("Control+Home");
+        type("End", "••••••••");
+        tab.click("Save").sees("The text holds a copied mask");
+        focusText(name);
+        press("Control+z");
         type("End", "3");
         save(name);
         assertThat(stored(name, "content")).isEqualTo("password: hunter23\nname: 订单库");
