@@ -19,7 +19,7 @@ import {button, command, failed} from './ui.js';
  * @property {'number' | 'password' | 'textarea' | 'checkbox' | 'file' | 'datetime-local'} [type]
  * @property {[string, string][]} [options]
  * @property {boolean} [optional]
- * @property {number} [min]
+ * @property {number} [min] For a password, its least length.
  * @property {number} [max]
  * @property {string} [placeholder]
  * @property {string} [hint]
@@ -314,6 +314,7 @@ function control({type, options, optional, min, max, placeholder}, value, hint) 
     type=${type ?? 'text'}
     step=${type === 'datetime-local' ? 1 : 'any'}
     min=${min ?? nothing}
+    minlength=${(type === 'password' && min) || nothing}
     max=${max ?? nothing}
     placeholder=${placeholder ?? nothing}
     autocomplete=${type === 'password' ? 'new-password' : 'off'}

@@ -51,6 +51,9 @@ export function may(action, area, {namespaceId, groupName, serviceName, dataId} 
   );
 }
 
+/** The parameter that narrows a call about all services to those that the user may read. */
+export const onlyVisible = () => (may('discover', 'services') ? {} : {visible: true});
+
 /** Whether the user may see anything in a namespace, or in any. @param {Area} area @param {string} [namespaceId] */
 const seesAny = (area, namespaceId) =>
   held('discover', area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
@@ -64,13 +67,16 @@ export function mayOpen(target) {
     case 'now':
     case 'address':
     case 'cluster':
-      return may('discover', 'services');
+      return may('discover', 'services') || (seesAny('services') && held('operate', 'services').length > 0);
     case 'services':
       return seesAny('services', namespaceId);
+    case 'history':
+      return serviceName
+        ? may('discover', 'services', {namespaceId: one, groupName, serviceName})
+        : seesAny('services', namespaceId) || seesAny('configuration', namespaceId);
     case 'service':
     case 'graph':
     case 'consumers':
-    case 'history':
       return may('discover', 'services', serviceName ? {namespaceId: one, groupName, serviceName} : {namespaceId});
     case 'mirror':
       return may('discover', 'services', {namespaceId});

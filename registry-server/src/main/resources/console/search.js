@@ -77,7 +77,7 @@ export function openSearch() {
       ...applications.map(consumer =>
         hit('consumers', consumer, t('application'), link('consumers', {...everywhere, consumer})),
       ),
-      ...users.map(search => hit('user', search, t('user'), link('access', {tab: 'users', search}))),
+      ...users.map(search => hit('user', search, t('user'), link('access', {user: search}))),
     ].filter(Boolean);
     return all.length
       ? html`<ul class="hits">

@@ -34,6 +34,10 @@
  * @typedef {{fromMillis: number, stepMillis: number, came: number[], gone: number[]}} Activity
  * @typedef {{denial: {user: string, address: string, action: string, resource: string, reason: string},
  *   count: number, lastMillis: number, granted: boolean, roles: string[]}} Denial
+ * @typedef {{username: string, source: string, administrator: boolean, roles: string[], groupRoles: string[]}} Account
+ * @typedef {{role: string, resource: string, action: string}} Permission
+ * @typedef {{id: string, username: string, name: string, readOnly: boolean, expiresAtMillis: number,
+ *   lastUsedMillis: number, expired: boolean}} ApiToken
  */
 
 /**
@@ -51,9 +55,13 @@
  *   'admin/core/access/mode': {clients: string, loginRequired: boolean},
  *   'admin/core/access/grants': Grant[],
  *   'admin/core/access/denials': Page<Denial>,
- *   'auth/user/list': Page<{username: string}>,
- *   'auth/role/list': Page<{role: string, username: string}>,
- *   'auth/permission/list': Page<{role: string, resource: string, action: string}>,
+ *   'auth/account': {account: Account, permissions: Permission[]},
+ *   'auth/account/list': Page<Account>,
+ *   'auth/user/search': string[],
+ *   'auth/role/search': string[],
+ *   'auth/role/definition/list': Page<{role: string, outlivesUsers: boolean, users: number, permissions: number}>,
+ *   'auth/token/list': Page<ApiToken>,
+ *   'auth/permission/list': Page<Permission>,
  *   'auth/key': {id: string, createdAt: number, validUntil: number}[],
  * } & import('./types/naming.js').Responses & import('./types/entry.js').Responses
  *   & import('./types/entries.js').Responses & import('./types/mirror.js').Responses} Responses

@@ -4,6 +4,9 @@ import {t, term} from '../text.js';
 /** What a path is about, in every version of the API. The first match counts. @type {[RegExp, string][]} */
 const TOPICS = [
   [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override)\b/, ''],
+  [/\/auth\/token/, 'token'],
+  [/\/auth\/account/, 'user'],
+  [/\/role\/definition/, 'definition'],
   [/\/(switches|log|key|permission|role|user|namespace|metadata|listener)s?\b/, ''],
   [/\/cs\/history/, 'versions'],
   [/\/cs\//, 'config'],

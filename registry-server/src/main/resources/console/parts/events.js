@@ -37,7 +37,7 @@ const IN_COLUMNS = [
   'username',
 ];
 
-/** Only the administrator may see callers. */
+/** Only administrators may see all callers. */
 export const audit = () => session.user?.globalAdmin || undefined;
 
 /** @param {History} history */
@@ -54,7 +54,10 @@ export function eventTable({entries, next}, brief = false) {
       {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
       entries.some(({event}) => event.ip) && {title: t('address'), cell: ({event}) => addressLink(event)},
       {title: t('cause'), cell: ({event}) => [cause(event), brief ? nothing : details(event)]},
-      Boolean(audit()) && {title: t('by'), cell: ({event}) => (brief ? event.user : caller(event))},
+      Boolean(audit() ?? entries.some(({event}) => event.user)) && {
+        title: t('by'),
+        cell: ({event}) => (brief ? event.user : caller(event)),
+      },
       !brief && {title: t('related'), kind: 'links', cell: ({event}) => related(event)},
     ],
     {empty: t(next ? 'noneYet' : 'noRows')},
@@ -110,7 +113,7 @@ function details(event) {
 function spell(name, value) {
   if (name.endsWith('Millis')) return time(Number(value));
   if (name === 'scope' || name === 'action') return term(name, value);
-  if (!['healthy', 'enabled', 'ephemeral', 'weight', 'ports'].includes(name)) return value;
+  if (!['healthy', 'enabled', 'ephemeral', 'weight', 'ports', 'readOnly'].includes(name)) return value;
   return value
     .split(' to ')
     .map(each => term('value', each))

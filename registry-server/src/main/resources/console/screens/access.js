@@ -1,12 +1,13 @@
-/** @import {Denial, Params} from '../types.js' */
-/** @import {Field} from '../action.js' */
+/** @import {Denial} from '../types.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {eventTable} from '../parts/events.js';
-import {grants} from '../rights.js';
-import {chosenNamespace, link, listing, route} from '../route.js';
+import {permissions} from '../parts/permissions.js';
+import {tokens} from '../parts/tokens.js';
+import {roles, userPage, users} from '../parts/users.js';
+import {link, listing, route} from '../route.js';
 import {session} from '../session.js';
 import {count, t, term, time} from '../text.js';
 import {
@@ -16,7 +17,6 @@ import {
   card,
   filter,
   heading,
-  icon,
   linkButton,
   loaded,
   loginLink,
@@ -26,49 +26,24 @@ import {
   tabs,
 } from '../ui.js';
 
-const TABS = new Map(Object.entries({denied, users, roles, permissions, keys}));
+const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, keys}));
 const need = () => t('administrator');
-const userField = () => ({name: 'username', label: t('user')});
 const roleField = () => ({name: 'role', label: t('role')});
 
 export function view() {
   const {user} = session;
+  const {tab: current = 'denied', user: shown} = route().params;
+  if (user && !user.globalAdmin) return userPage(user.username);
+  if (user && shown) return userPage(shown);
   const title = heading(
     t('access'),
     term('mode', once('admin/core/access/mode').data?.clients),
-    user && button(t('changePassword'), () => changePassword(user.username)),
+    user && linkButton(t('yourAccount'), link('access', {user: user.username})),
   );
   if (!user) return [title, notice('plain', [t('needsLogin', need()), loginLink()])];
-  if (!user.globalAdmin) return [title, ownPermissions()];
-  const {tab: current = 'denied'} = route().params;
   /** @type {[string, string][]} */
   const links = [...TABS.keys()].map(tab => [term('tab', tab), link('access', {tab})]);
   return [title, tabs(links, link('access', {tab: current})), TABS.get(current)?.()];
-}
-
-function ownPermissions() {
-  /** @param {string} pattern */
-  const names = pattern => (pattern === '*' ? t('all') : pattern);
-  return card(
-    t('yourPermissions'),
-    table(
-      (grants().data ?? []).filter(row => row.services || row.configuration),
-      [
-        {title: t('namespace'), cell: row => names(namespaceName(row.namespaceId))},
-        {title: t('group'), cell: row => names(row.groupName)},
-        {title: t('services'), cell: row => (row.services ? names(row.name) : '–')},
-        {title: t('configuration'), cell: row => (row.configuration ? names(row.name) : '–')},
-        {title: t('allows'), cell: row => row.actions.join(', ')},
-      ],
-      {empty: t('noPermissions')},
-    ),
-  );
-}
-
-/** The parameters of the account lists, which search one column. @param {string} column */
-function accountListing(column) {
-  const {search, sort, pageNo} = listing();
-  return {search: 'blur', [column]: search && `*${search}*`, sort, pageNo};
 }
 
 function denied() {
@@ -151,129 +126,6 @@ function grant({denial: {user, action, resource}, roles}) {
       calls: ({role}) => [{method: 'POST', path: 'auth/role', params: {role, username: user}}, permit('POST', role)],
     });
   }
-}
-
-/** @param {string} path @param {Field[]} fields @param {string} effect */
-function tools(path, fields, effect) {
-  const create = () =>
-    propose({
-      title: t('create'),
-      need: need(),
-      fields,
-      effect: () => effect,
-      calls: params => ({method: 'POST', path, params}),
-    });
-  return [filter('search', t('search')), button([icon('plus'), t('create')], create, 'primary')];
-}
-
-/** @param {string} path @param {Params} params @param {string} effect */
-function removal(path, params, effect, reversible = false) {
-  return button(t('remove'), () =>
-    propose({
-      title: t('remove'),
-      subject: Object.values(params).join(' '),
-      need: need(),
-      dangerous: true,
-      effect: () => effect,
-      calls: () => ({method: 'DELETE', path, params}),
-      undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
-    }),
-  );
-}
-
-/** @param {string} username */
-function changePassword(username) {
-  propose({
-    title: t('changePassword'),
-    subject: username,
-    need: need(),
-    fields: [{name: 'newPassword', label: t('password'), type: 'password'}],
-    effect: () => t('passwordEffect'),
-    calls: values => ({method: 'PUT', path: 'auth/user', params: {username, ...values}}),
-  });
-}
-
-function users() {
-  return card(
-    t('tab.users'),
-    loaded(
-      watch('auth/user/list', {}, accountListing('username')),
-      page => [
-        table(page.pageItems, [
-          {title: t('user'), sort: 'user', cell: row => row.username},
-          {
-            title: t('actions'),
-            kind: 'actions',
-            cell: ({username}) => [
-              button(t('changePassword'), () => changePassword(username)),
-              removal('auth/user', {username}, t('removeUserEffect')),
-            ],
-          },
-        ]),
-        pager(page),
-      ],
-      need(),
-    ),
-    tools(
-      'auth/user',
-      [userField(), {name: 'password', label: t('password'), type: 'password'}],
-      t('createUserEffect'),
-    ),
-  );
-}
-
-function roles() {
-  return card(
-    t('tab.roles'),
-    loaded(
-      watch('auth/role/list', {}, accountListing('role')),
-      page => [
-        table(page.pageItems, [
-          {
-            title: t('role'),
-            sort: 'role',
-            cell: row => html`<a href=${link('access', {tab: 'permissions', search: row.role})}>${row.role}</a>`,
-          },
-          {title: t('user'), sort: 'user', cell: row => row.username},
-          {title: t('actions'), kind: 'actions', cell: row => removal('auth/role', row, t('removeRoleEffect'))},
-        ]),
-        pager(page),
-      ],
-      need(),
-    ),
-    tools('auth/role', [roleField(), userField()], t('createRoleEffect')),
-  );
-}
-
-function permissions() {
-  /** @type {Field[]} */
-  const fields = [
-    roleField(),
-    {name: 'resource', label: t('resource'), value: `${chosenNamespace()}:*:*`},
-    {
-      name: 'action',
-      label: t('allows'),
-      value: 'discover',
-      options: ['discover', 'register', 'register,discover', 'operate', 'rw'].map(each => [each, term('action', each)]),
-    },
-  ];
-  return card(
-    t('tab.permissions'),
-    loaded(
-      watch('auth/permission/list', {}, accountListing('role')),
-      page => [
-        table(page.pageItems, [
-          {title: t('role'), sort: 'role', cell: row => row.role},
-          {title: t('resource'), sort: 'resource', cell: row => resource(row.resource)},
-          {title: t('allows'), cell: row => term('action', row.action)},
-          {title: t('actions'), kind: 'actions', cell: row => removal('auth/permission', row, t('revokeEffect'), true)},
-        ]),
-        pager(page),
-      ],
-      need(),
-    ),
-    tools('auth/permission', fields, t('createPermissionEffect')),
-  );
 }
 
 function keys() {

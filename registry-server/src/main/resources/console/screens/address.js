@@ -6,6 +6,7 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {instanceTable} from '../parts/instances.js';
 import {subscriptionTable} from '../parts/subscriptions.js';
+import {may, onlyVisible} from '../rights.js';
 import {chosenAddress, here, link, listing, route} from '../route.js';
 import {t, time} from '../text.js';
 import {
@@ -34,7 +35,9 @@ export function view() {
   const address = chosenAddress();
   const name = clientId ?? (address.port ? `${address.ip}:${address.port}` : address.ip);
   const target = clientId ? {clientId} : address;
-  const drains = watch('admin/ns/drain/list', {ip: address.ip}, listing('extra.'));
+  const {visible} = onlyVisible();
+  const mayDrain = may('operate', 'services');
+  const drains = visible ? undefined : watch('admin/ns/drain/list', {ip: address.ip}, listing('extra.'));
   const tools = name && [
     clientId
       ? nothing
@@ -43,15 +46,16 @@ export function view() {
       [icon('history'), t('history')],
       link('history', {...(clientId ? {search: clientId} : address), namespaceId: ''}),
     ),
-    button(t('drain'), () => drain(name, target), 'danger'),
+    mayDrain ? button(t('drain'), () => drain(name, target), 'danger') : nothing,
   ];
   return [
     heading(name ?? t('address'), t('addressLead'), tools, name ? [[t('address'), link('address')]] : undefined),
     clientId ? nothing : filters(filter('ip', t('ipOrHost'), '10.0.0.7'), filter('port', t('port'), t('all'))),
-    !name || drains.data?.totalCount
+    drains && (!name || drains.data?.totalCount)
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
       : nothing,
     name ? contents(target, clientId ?? address.ip) : hosts(),
+    name && !mayDrain ? html`<p class="footnote">${t('drainNeedsAll')}</p>` : nothing,
   ];
 }
 
@@ -60,7 +64,7 @@ function hosts() {
   const {hosts: search, before: after} = route().params;
   return card(
     t('hosts'),
-    loaded(watch('admin/ns/hosts', {}, {search, after}), page => [
+    loaded(watch('admin/ns/hosts', onlyVisible(), {search, after}), page => [
       table(
         page.hosts,
         [
@@ -93,7 +97,7 @@ function hosts() {
 
 /** @param {Params} target @param {string | undefined} consumer */
 function contents(target, consumer) {
-  const found = watch('admin/ns/address', target, listing());
+  const found = watch('admin/ns/address', {...target, ...onlyVisible()}, listing());
   const subscriptions = found.data?.subscriptions;
   return [
     card(

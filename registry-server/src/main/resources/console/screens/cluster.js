@@ -2,7 +2,8 @@
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh, watch} from '../live.js';
-import {chosenService} from '../route.js';
+import {may, onlyVisible} from '../rights.js';
+import {chosenNamespace, chosenService} from '../route.js';
 import {session} from '../session.js';
 import {count, duration, t, term, time} from '../text.js';
 import {badge, button, card, filters, heading, icon, loaded, notice, permission, serviceFilters, table} from '../ui.js';
@@ -13,7 +14,7 @@ const PATH = 'admin/core/cluster/member';
 const mayManage = () => session.user?.globalAdmin ?? true;
 
 export function view() {
-  const summary = watch('admin/core/state/summary');
+  const summary = watch('admin/core/state/summary', onlyVisible());
   const service = chosenService();
   return [
     heading(t('cluster'), t('clusterLead')),
@@ -21,15 +22,17 @@ export function view() {
       card(t('members'), memberTable(members), mayManage() ? button([icon('plus'), t('addMember')], add) : nothing),
       members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
     ]),
-    card(
-      t('compare'),
-      [
-        html`<p class="footnote">${t('compareMembersLead')}</p>`,
-        filters(serviceFilters()),
-        service ? comparison(service) : nothing,
-      ],
-      service && [button(t('again'), refresh), button(t('repair'), () => repair(service))],
-    ),
+    !may('discover', 'services', service ?? {namespaceId: chosenNamespace()})
+      ? nothing
+      : card(
+          t('compare'),
+          [
+            html`<p class="footnote">${t('compareMembersLead')}</p>`,
+            filters(serviceFilters()),
+            service ? comparison(service) : nothing,
+          ],
+          service && [button(t('again'), refresh), button(t('repair'), () => repair(service))],
+        ),
   ];
 }
 

@@ -3,6 +3,7 @@ import {html, nothing} from '../lit.js';
 import {connection, once, watch} from '../live.js';
 import {audit, eventTable} from '../parts/events.js';
 import {trailThrough} from '../parts/service-frame.js';
+import {onlyVisible} from '../rights.js';
 import {chosenAddress, chosenService, here, route} from '../route.js';
 import {localTime, t, term, time} from '../text.js';
 import {
@@ -50,7 +51,7 @@ export function view() {
   const need = permission('discover', service ?? {namespaceId});
   const history = watch(
     'admin/ns/history',
-    {audit: audit(), namespaceId, ...service, ip, port, kind},
+    {...onlyVisible(), audit: audit(), namespaceId, ...service, ip, port, kind},
     {search, before, ...period()},
   );
   /** @type {[string, string][]} */

@@ -5,6 +5,7 @@ import '../parts/chart.js';
 import {audit, eventTable} from '../parts/events.js';
 import {firstStep} from '../parts/first-step.js';
 import {lookOf, problemList} from '../parts/problems.js';
+import {onlyVisible} from '../rights.js';
 import {here, link, route} from '../route.js';
 import {t} from '../text.js';
 import {card, figures, heading, icon, linkButton, loaded, notice} from '../ui.js';
@@ -12,13 +13,22 @@ import {card, figures, heading, icon, linkButton, loaded, notice} from '../ui.js
 const PROBLEMS_SHOWN = 5;
 
 export function view() {
-  const problems = watch('admin/core/state/problems');
-  const summary = watch('admin/core/state/summary');
-  const history = watch('admin/ns/history', {limit: 6, audit: audit(), namespaceId: route().params.namespaceId});
-  const drains = watch('admin/ns/drain/list', {pageSize: 1}).data?.totalCount;
+  const scope = onlyVisible();
+  const problems = watch('admin/core/state/problems', scope);
+  const summary = watch('admin/core/state/summary', scope);
+  const history = watch('admin/ns/history', {
+    ...scope,
+    limit: 6,
+    audit: audit(),
+    namespaceId: route().params.namespaceId,
+  });
+  const drains = !scope.visible && watch('admin/ns/drain/list', {pageSize: 1}).data?.totalCount;
   return [
-    heading(t('now'), t('nowLead')),
-    loaded(summary, data => [tiles(data, problems.data), isUnused(data) ? firstStep() : trend(data.activity)]),
+    heading(t('now'), t(scope.visible ? 'nowVisibleLead' : 'nowLead')),
+    loaded(summary, data => [
+      tiles(data, problems.data),
+      !scope.visible && isUnused(data) ? firstStep() : trend(data.activity),
+    ]),
     loaded(problems, problemCard),
     drains ? notice('warn', [t('activeDrains', drains), linkButton(t('show'), link('address'))]) : nothing,
     card(
@@ -65,7 +75,11 @@ function trend(activity) {
 
 /** @param {Problem[]} problems */
 function problemCard(problems) {
-  if (!problems.length) return notice('good', html`<strong>${icon('good')} ${t('allWell')}</strong>`);
+  if (!problems.length)
+    return notice(
+      'good',
+      html`<strong>${icon('good')} ${t(onlyVisible().visible ? 'visibleWell' : 'allWell')}</strong>`,
+    );
   const shown = route().params.all ? problems : problems.slice(0, PROBLEMS_SHOWN);
   return card(
     t('problems'),

@@ -83,6 +83,7 @@ public final class AuditLog implements Consumer<RegistryEvent> {
     private boolean minuteArmed;
 
     private volatile @Nullable AuditFile file;
+    private volatile Consumer<List<AuditEntry>> printer = entries -> {};
     private volatile String startId = "";
     private volatile boolean running;
 
@@ -93,13 +94,20 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         this.thread = thread;
     }
 
+    /** Sets what prints each batch, on the writer thread, if the settings ask for that. Call before {@link #start}. */
+    public void printWith(Consumer<List<AuditEntry>> output) {
+        if (config.printed()) {
+            printer = output;
+        }
+    }
+
     /**
      * Starts recording after the existing entries.
      *
      * @param startId identifies this run in its start and stop entries
      */
     public void start(String startId) {
-        if (!config.enabled()) {
+        if (!config.enabled() && !config.printed()) {
             return;
         }
         running = true;
@@ -338,6 +346,11 @@ public final class AuditLog implements Consumer<RegistryEvent> {
 
     private void write(List<AuditEntry> entries) {
         if (entries.isEmpty()) {
+            return;
+        }
+        // First, so that a full disk loses no line.
+        printer.accept(entries);
+        if (!config.enabled()) {
             return;
         }
         int written = 0;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +206,21 @@ public final class AccessPolicy {
                         .map(PermissionPattern::parts)
                         .distinct()
                         .toList();
+    }
+
+    /** Returns what a list may show to a caller, in a form that other members can apply. */
+    public List<Grant> readable(Principal caller) {
+        Grant withoutLogin = new Grant(
+                Resource.ALL,
+                Resource.ALL,
+                Resource.ALL,
+                config.operators() != AccessConfig.Login.REQUIRED,
+                !clientsMustLogIn(),
+                List.of("discover"));
+        return Stream.concat(
+                        Stream.of(withoutLogin),
+                        rights(caller).readOnly().permissions().stream().map(PermissionPattern::parts))
+                .toList();
     }
 
     public boolean isAdministrator(Principal principal) {

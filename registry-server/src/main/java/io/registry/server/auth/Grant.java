@@ -16,4 +16,12 @@ public record Grant(
         String name,
         boolean services,
         boolean configuration,
-        List<String> actions) {}
+        List<String> actions) {
+
+    public boolean covers(Resource resource) {
+        return (resource.configuration() ? configuration : services)
+                && Glob.fits(namespaceId, resource.namespace())
+                && Glob.fits(groupName, resource.group())
+                && Glob.fits(name, resource.service());
+    }
+}

@@ -38,7 +38,7 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
     }
 
     /** Never administers: backups hold password hashes, and some of those calls write despite their GET. */
-    private Rights readOnly() {
+    Rights readOnly() {
         return new Rights(
                 false,
                 administrator

@@ -100,8 +100,8 @@ public final class TokenOperator {
         return asked == 0 ? latest : asked;
     }
 
-    /** Revokes the token that fits, and returns it; fails with {@code NOT_FOUND} if none does. */
-    public CompletionStage<ApiToken> revoke(String description, Predicate<ApiToken> which) {
+    /** Revokes the token that fits; fails with {@code NOT_FOUND} if none does. */
+    public CompletionStage<CommandResult> revoke(String description, Predicate<ApiToken> which) {
         return log.whenCurrent(() -> {
             ApiToken token = store.state().accounts().tokens().values().stream()
                     .filter(which)
@@ -109,7 +109,7 @@ public final class TokenOperator {
                     .orElseThrow(() -> new RegistryException(
                             ErrorCode.NOT_FOUND,
                             "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)"));
-            return log.propose(new PersistentCommand.RevokeToken(token.id())).thenApply(result -> token);
+            return log.propose(new PersistentCommand.RevokeToken(token.id()));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.api.admin.AuditLines;
 import io.registry.server.audit.AuditLog;
 import io.registry.server.audit.InstanceJournal;
 import io.registry.server.core.LocalState;
@@ -32,6 +33,7 @@ record NodeDiagnostics(
                 base.properties().audit(),
                 base.clock()::wallMillis,
                 base.threads().audit());
+        audit.printWith(new AuditLines(address, System.out));
         DeniedCalls denied = new DeniedCalls(local.clock());
         HealthWatch unhealthy = new HealthWatch(local.services(), local.clock());
         base.meters().gauge("registry.instances.unhealthy", unhealthy::size);

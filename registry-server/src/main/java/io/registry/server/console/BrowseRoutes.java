@@ -126,7 +126,7 @@ final class BrowseRoutes {
                 .get("/search", searchOperation(routes))
                 .with(Access.inspect(Subject.SERVICE))
                 .get("/catalog/service", serviceOperation(), Watch.LOCAL)
-                .with(Access.inspect(Subject.ALL))
+                .with(Access.inspect(Subject.ALL).orVisible())
                 .get("/hosts", hostsOperation(routes), Watch.LOCAL)
                 .get("/address", addressOperation(routes), Watch.ACROSS_MEMBERS)
                 .with(Access.inspect(Subject.SERVICE_OR_ALL))
@@ -183,14 +183,18 @@ final class BrowseRoutes {
 
     private Operation hostsOperation(Routes routes) {
         return Operation.of("Lists the addresses that have instances, 50 at a time.", routes.limited(this::hosts))
-                .params(SearchTerms.PARAM, AFTER)
+                .params(SearchTerms.PARAM, AFTER, Access.VISIBLE)
                 .returns(Hosts.class);
     }
 
     private Response hosts(HttpCall call) {
         Params params = call.params();
-        return RecordJson.success(
-                Hosts.find(services, params.get(SearchTerms.PARAM), params.get(AFTER), ListQuery.FIRST.pageSize()));
+        return RecordJson.success(Hosts.find(
+                services,
+                visibleTo(call.caller()),
+                params.get(SearchTerms.PARAM),
+                params.get(AFTER),
+                ListQuery.FIRST.pageSize()));
     }
 
     private Operation serviceOperation() {
@@ -216,7 +220,7 @@ final class BrowseRoutes {
         return Operation.of(
                         "Lists the instances of an address or client, and its first 50 subscriptions.",
                         routes.limitedAcrossMembers(this::address))
-                .params(IP, PORT, CLIENT, InstanceRows.LISTING)
+                .params(IP, PORT, CLIENT, InstanceRows.LISTING, Access.VISIBLE)
                 .returns(AtAddress.class);
     }
 
@@ -232,10 +236,18 @@ final class BrowseRoutes {
                 client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
         Consumers.Merged subscriptions =
                 consumers.find(new Consumers.Query(null, null, target, null, false, false, ListQuery.FIRST));
-        return RecordJson.success(
-                new AtAddress(
-                        InstanceRows.page(rows, listing), subscriptions.found().consumers()),
-                subscriptions.unreachable());
+        Page<Consumers.Row> first = subscriptions.found().consumers();
+        if (!policy.mayInspect(call.caller(), Resource.EVERYTHING)) {
+            Predicate<ServiceKey> visible = visibleTo(call.caller());
+            rows = rows.stream()
+                    .filter(row -> visible.test(row.service().key()))
+                    .toList();
+            List<Consumers.Row> shown = first.pageItems().stream()
+                    .filter(row -> visible.test(row.service().key()))
+                    .toList();
+            first = ListQuery.FIRST.page(shown.stream(), shown.size());
+        }
+        return RecordJson.success(new AtAddress(InstanceRows.page(rows, listing), first), subscriptions.unreachable());
     }
 
     private Operation consumersOperation(Routes routes) {
@@ -312,7 +324,7 @@ final class BrowseRoutes {
     }
 
     private Collection<String> addresses(SearchTerms search) {
-        return Hosts.find(services, search, "", HITS_MAX).hosts().stream()
+        return Hosts.find(services, any -> true, search, "", HITS_MAX).hosts().stream()
                 .map(Hosts.Row::ip)
                 .toList();
     }

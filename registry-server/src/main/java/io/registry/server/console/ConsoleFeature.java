@@ -82,8 +82,8 @@ public final class ConsoleFeature implements Feature {
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
         new GraphRoutes(core, consumers, cluster, node.policy()).addTo(routes);
         new CheckRoutes(core.local().store(), sources.checks(), cluster).addTo(routes);
-        new HistoryRoutes(node.audit(), services, core.clientCatalog(), cluster).addTo(routes);
-        new SummaryRoutes(core, node.members().membership(), sources, cluster).addTo(routes);
+        new HistoryRoutes(node.audit(), services, core.clientCatalog(), node.policy(), cluster).addTo(routes);
+        new SummaryRoutes(core, node.members().membership(), sources, node.policy(), cluster).addTo(routes);
         new AccessRoutes(node.policy(), sources.access(), sources.denials(), cluster).addTo(routes);
         new ListenerRoutes(core, sources.polls(), cluster).addTo(routes);
         streams.addTo(routes, this::version);

@@ -3,6 +3,7 @@ package io.registry.server.console;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.query.Page;
@@ -54,7 +55,7 @@ final class HistoryRoutes {
     private static final Param<String> DETAIL = Param.text("detail", "Only entries with exactly this detail.");
     private static final Param.Given<Boolean> AUDIT = Param.bool(
                     "audit",
-                    "Includes callers, their parameters, denials, and calls about no service or address. Needs the administrator.")
+                    "Includes callers, their parameters, denials, and calls about no service or address. Needs an administrator.")
             .orElse(false);
     private static final Param.Given<Integer> LIMIT = PageParams.positive(
                     Param.integer("limit", "Entries per page; more than " + Paging.SIZE_MAX + " count as that many."))
@@ -73,10 +74,13 @@ final class HistoryRoutes {
     private record Past(boolean complete, Page<RewindRow> instances) {}
 
     private final AuditLog log;
+    private final AccessPolicy policy;
     private final ClientCatalog clients;
     private final Function<Query, ClusterCalls.Results<MemberHistory.Part>> parts;
 
-    HistoryRoutes(AuditLog log, ServiceManager services, ClientCatalog clients, ClusterCalls cluster) {
+    HistoryRoutes(
+            AuditLog log, ServiceManager services, ClientCatalog clients, AccessPolicy policy, ClusterCalls cluster) {
+        this.policy = policy;
         this.log = log;
         this.clients = clients;
         MemberHistory local = new MemberHistory(log, services);
@@ -89,6 +93,7 @@ final class HistoryRoutes {
 
     void addTo(Routes routes) {
         Access access = Access.inspect(Subject.SERVICE_OR_ALL)
+                .orVisible()
                 .except(call -> call.params().get(AUDIT), Rule.ADMINISTER);
         routes.under("/v3/admin/ns/history", access)
                 .get("", historyOperation(routes), Watch.ACROSS_MEMBERS)
@@ -101,7 +106,7 @@ final class HistoryRoutes {
                         "Lists the audit logs of all members, merged, newest first.",
                         routes.limitedAcrossMembers(this::history))
                 .params(ServiceScope.PARAMS, IP, PORT, AuditParams.KIND, DETAIL, SearchTerms.PARAM)
-                .params(AuditParams.FROM, AuditParams.TO, AUDIT, LIMIT, BEFORE)
+                .params(AuditParams.FROM, AuditParams.TO, AUDIT, Access.VISIBLE, LIMIT, BEFORE)
                 .returns(History.class);
     }
 
@@ -121,11 +126,15 @@ final class HistoryRoutes {
                 params.get(AuditParams.FROM),
                 params.get(AuditParams.TO),
                 params.get(AUDIT),
+                policy.readable(call.caller()),
                 limit);
         Map<String, Long> cursors = cursors(params.get(BEFORE));
         ClusterCalls.Results<MemberHistory.Part> results = parts.apply(new Query(filter, cursors));
         HistoryMerge merge = new HistoryMerge(results.byMember());
-        List<HistoryMerge.Row> rows = merge.take(limit);
+        // An older member does not filter by permissions.
+        List<HistoryMerge.Row> rows = merge.take(limit).stream()
+                .filter(row -> filter.permits(row.event()))
+                .toList();
         // An unreachable member keeps its position.
         cursors.putAll(merge.cursors());
         boolean more = merge.cursors().values().stream().anyMatch(cursor -> cursor > 0);

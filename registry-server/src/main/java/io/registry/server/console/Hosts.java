@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +31,14 @@ record Hosts(List<Row> hosts, @Nullable String next) {
     }
 
     /** Scans all instances. */
-    static Hosts find(ServiceManager services, SearchTerms search, String after, int size) {
+    static Hosts find(
+            ServiceManager services, Predicate<ServiceKey> visible, SearchTerms search, String after, int size) {
         NavigableMap<String, Row> found = new TreeMap<>(SHORTEST_FIRST);
         boolean more = false;
         for (ServiceKey key : services.services()) {
+            if (!visible.test(key)) {
+                continue;
+            }
             ServiceName service = ServiceName.of(key);
             for (Instance instance : services.viewOrAbsent(key).instances()) {
                 String ip = instance.ip();

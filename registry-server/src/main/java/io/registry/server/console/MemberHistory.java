@@ -3,6 +3,8 @@ package io.registry.server.console;
 import io.registry.distro.model.ClientId;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.audit.AuditLog;
+import io.registry.server.auth.Grant;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
@@ -11,6 +13,7 @@ import io.registry.server.http.SearchTerms;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -31,6 +34,9 @@ final class MemberHistory {
 
     private static final Pattern NAMESPACE_IN_DETAIL = Pattern.compile(
             "(?:outcome unknown: \\w+ )?(?:(?:namespaceId|customNamespaceId|namespace)=|(?=[^ =]+@@))([^ @]+)");
+
+    private static final Pattern ENTRY_IN_DETAIL =
+            Pattern.compile("(?:outcome unknown: \\w+ )?([^ =@]+)@@([^ @]+)@@(\\S+)");
 
     /** The audit log's fields; absent ones are null. */
     record Event(
@@ -53,6 +59,7 @@ final class MemberHistory {
      * Selects entries; null and port 0 select all.
      *
      * @param audit whether to include callers, the parameters of their calls, and calls that concern no instance
+     * @param readable what the caller may read; null from an older member, which has admitted the caller to the whole scope
      */
     record Filter(
             @Nullable String namespace,
@@ -65,7 +72,23 @@ final class MemberHistory {
             long fromMillis,
             long toMillis,
             boolean audit,
-            int limit) {}
+            @Nullable List<Grant> readable,
+            int limit) {
+
+        boolean permits(Event event) {
+            Resource entry = entryOf(event.kind(), Objects.requireNonNullElse(event.detail(), ""));
+            if (audit || readable == null) {
+                return audit || entry == null;
+            }
+            ServiceName concerned = event.service() == null ? service : event.service();
+            Resource about = entry != null
+                    ? entry
+                    : concerned != null
+                            ? Resource.of(concerned.key())
+                            : Resource.namespace(Objects.requireNonNullElse(namespace, Resource.ALL));
+            return readable.stream().anyMatch(grant -> grant.covers(about));
+        }
+    }
 
     /**
      * Matching entries, newest first.
@@ -186,18 +209,24 @@ final class MemberHistory {
         private static boolean isPublic(AuditEntry entry) {
             return switch (entry.kind()) {
                 case REFUSED, UNKNOWN -> false;
-                case OPERATED -> !entry.service().isEmpty() || !entry.ip().isEmpty();
+                case OPERATED -> !entry.service().isEmpty() || !entry.ip().isEmpty() || changesEntry(entry);
                 default -> true;
             };
+        }
+
+        private static boolean changesEntry(AuditEntry entry) {
+            return entryOf(entry.kind().externalName(), entry.detail()) != null;
         }
 
         /** Searches only what the caller may see, so that a search cannot reveal the rest. */
         private void add(AuditEntry entry) {
             String cause =
                     entry.kind() == AuditEntry.Kind.GONE ? RecentChanges.removalCause(entry.cause()) : entry.cause();
-            String address = filter.audit() ? entry.address() : "";
-            String user = filter.audit() ? entry.user() : "";
-            String detail = filter.audit() || entry.kind() != AuditEntry.Kind.OPERATED ? entry.detail() : "";
+            // Whoever may read an entry sees its writers in its versions too.
+            boolean named = filter.audit() || changesEntry(entry);
+            String address = named ? entry.address() : "";
+            String user = named ? entry.user() : "";
+            String detail = named || entry.kind() != AuditEntry.Kind.OPERATED ? entry.detail() : "";
             if ((filter.detail() == null || filter.detail().equals(detail))
                     && filter.search()
                             .match(
@@ -208,7 +237,7 @@ final class MemberHistory {
                                     address,
                                     user,
                                     detail)) {
-                found.add(new Event(
+                Event event = new Event(
                         entry.number(),
                         entry.atMillis(),
                         entry.kind().externalName(),
@@ -222,9 +251,21 @@ final class MemberHistory {
                         present(user),
                         present(cause),
                         present(detail),
-                        entry.count() == 0 ? null : entry.count()));
+                        entry.count() == 0 ? null : entry.count());
+                if (filter.permits(event)) {
+                    found.add(event);
+                }
             }
         }
+    }
+
+    /** Returns the configuration entry that a call has changed, if any. */
+    private static @Nullable Resource entryOf(String kind, String detail) {
+        if (!kind.equals(AuditEntry.Kind.OPERATED.externalName())) {
+            return null;
+        }
+        Matcher key = ENTRY_IN_DETAIL.matcher(detail);
+        return key.lookingAt() ? new Resource(key.group(1), key.group(2), key.group(3), true) : null;
     }
 
     static @Nullable ServiceName serviceOf(AuditEntry entry) {

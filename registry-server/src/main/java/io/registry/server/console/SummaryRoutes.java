@@ -1,5 +1,8 @@
 package io.registry.server.console;
 
+import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.Core;
 import io.registry.server.core.command.MassLossOperator;
 import io.registry.server.core.member.ClusterMember;
@@ -60,12 +63,19 @@ final class SummaryRoutes {
     private record Nothing() {}
 
     private final Core core;
+    private final AccessPolicy policy;
     private final Membership membership;
     private final ConsoleFeature.Sources sources;
     private final Function<Nothing, ClusterCalls.Results<Figures>> figures;
     private final Function<ServiceName, ClusterCalls.Results<Integer>> release;
 
-    SummaryRoutes(Core core, Membership membership, ConsoleFeature.Sources sources, ClusterCalls cluster) {
+    SummaryRoutes(
+            Core core,
+            Membership membership,
+            ConsoleFeature.Sources sources,
+            AccessPolicy policy,
+            ClusterCalls cluster) {
+        this.policy = policy;
         this.core = core;
         this.membership = membership;
         this.sources = sources;
@@ -79,7 +89,7 @@ final class SummaryRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin", Access.inspect(Subject.ALL))
+        routes.under("/v3/admin", Access.inspect(Subject.ALL).orVisible())
                 .get("/core/state/summary", summaryOperation(), Watch.ACROSS_MEMBERS)
                 .with(Access.ANY_USER)
                 .get("/core/state/features", featuresOperation())
@@ -132,14 +142,22 @@ final class SummaryRoutes {
     private Operation summaryOperation() {
         return Operation.of(
                         "Returns the counts and replication state of all members, and the changes of the last 15 minutes.",
-                        call -> summary())
+                        this::summary)
+                .params(Access.VISIBLE)
                 .returns(Summary.class);
     }
 
-    private Response summary() {
+    /** Any user may read the figures of members, as in the metrics. */
+    private Response summary(HttpCall call) {
         ClusterCalls.Results<Figures> results = figures.apply(new Nothing());
         Collection<Figures> all = results.byMember().values();
         Figures own = all.iterator().next();
+        ServiceManager services = core.local().services();
+        List<ServiceKey> visible = policy.mayInspect(call.caller(), Resource.EVERYTHING)
+                ? null
+                : services.services().stream()
+                        .filter(key -> policy.mayInspect(call.caller(), Resource.of(key)))
+                        .toList();
         List<MemberRow> members = membership.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::http))
                 .map(member -> new MemberRow(
@@ -151,8 +169,14 @@ final class SummaryRoutes {
                 .toList();
         return RecordJson.success(
                 new Summary(
-                        own.services(),
-                        own.instances(),
+                        visible == null ? own.services() : visible.size(),
+                        visible == null
+                                ? own.instances()
+                                : visible.stream()
+                                        .mapToInt(key -> services.viewOrAbsent(key)
+                                                .instances()
+                                                .size())
+                                        .sum(),
                         all.stream().mapToInt(Figures::connections).sum(),
                         all.stream().mapToInt(Figures::subscriptions).sum(),
                         members,

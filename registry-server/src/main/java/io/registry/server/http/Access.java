@@ -30,6 +30,11 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
 
     public static final Access METRICS = of(Rule.METRICS, Subject.ALL);
 
+    /** See {@link #orVisible}. */
+    public static final Param.Given<Boolean> VISIBLE = Param.bool(
+                    "visible", "Admits any user, and shows only what that user may read.")
+            .orElse(false);
+
     public static Access register(Subject subject) {
         return of(Rule.REGISTER, subject);
     }
@@ -66,6 +71,11 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
     /** Returns a copy that applies another rule to the given calls. */
     public Access except(Predicate<HttpCall> calls, Rule other) {
         return new Access(rule, subject, call -> calls.test(call) ? other : rule(call), audit);
+    }
+
+    /** Returns a copy that admits any user who sends {@link #VISIBLE}. The handler must filter its response. */
+    public Access orVisible() {
+        return except(call -> call.params().get(VISIBLE), Rule.ANY_USER);
     }
 
     public Access audited(Audit how) {

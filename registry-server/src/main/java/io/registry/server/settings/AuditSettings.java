@@ -18,6 +18,7 @@ final class AuditSettings {
                         DataSize.ofMegabytes(128),
                         DataSize.ofMegabytes(1),
                         DataSize.ofMegabytes(2_000)),
-                diskReserve);
+                diskReserve,
+                settings.bool("registry.flight-recorder.stdout", false));
     }
 }

@@ -78,14 +78,15 @@ class ArchitectureTest {
             SERVER + "net.PeerSecret",
             SERVER + "auth.Secrets");
 
-    /** Commands of the command line, which have no log; what is shown once and must be in no log. */
+    /** Commands of the command line, which have no log; what is shown once and must be in no log; audit lines. */
     private static final Set<String> PRINT = Set.of(
             SERVER + "cli.AboutCommand",
             SERVER + "cli.BackupCommand",
             SERVER + "cli.ForceNewClusterCommand",
             SERVER + "cli.StatusCommand",
             SERVER + "cli.TransferCommand",
-            SERVER + "boot.NodeAuth");
+            SERVER + "boot.NodeAuth",
+            SERVER + "boot.NodeDiagnostics");
 
     private static final Set<String> READ_HEAP_SIZE = Set.of(SERVER + "settings.HeapShares");
 

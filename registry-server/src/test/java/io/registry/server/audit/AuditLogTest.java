@@ -377,7 +377,7 @@ class AuditLogTest {
     @Test
     void aDirectoryThatIsDeletedComesBackWithTheNextEntry() throws IOException {
         Path flight = directory.resolve("flight");
-        AuditLog recorder = new AuditLog(new AuditConfig(true, flight, 1 << 20, 1), wallMillis::get, thread);
+        AuditLog recorder = new AuditLog(new AuditConfig(true, flight, 1 << 20, 1, false), wallMillis::get, thread);
         recorder.start("test");
         recorder.accept(came(ORDERS, instance("10.0.0.1"), "deleted", OPS));
         recorder.written().join();
@@ -397,8 +397,8 @@ class AuditLogTest {
 
     @Test
     void aDisabledAuditLogReportsThatItIsOff() {
-        AuditLog recorder =
-                new AuditLog(new AuditConfig(false, directory.resolve("flight"), 1 << 20, 0), wallMillis::get, thread);
+        AuditLog recorder = new AuditLog(
+                new AuditConfig(false, directory.resolve("flight"), 1 << 20, 0, false), wallMillis::get, thread);
         recorder.start("test");
         recorder.accept(came(ORDERS, instance("10.0.0.1"), "lost", OPS));
         recorder.written().join();
@@ -410,8 +410,8 @@ class AuditLogTest {
     }
 
     private AuditLog started(long bytes) {
-        AuditLog recorder =
-                new AuditLog(new AuditConfig(true, directory.resolve("flight"), bytes, 0), wallMillis::get, thread);
+        AuditLog recorder = new AuditLog(
+                new AuditConfig(true, directory.resolve("flight"), bytes, 0, false), wallMillis::get, thread);
         recorder.start("test");
         return recorder;
     }

@@ -107,6 +107,46 @@ class AccountOperatorTest {
     }
 
     @Test
+    void administratorsWhoRemoveEachOtherLeaveALocalOne() {
+        log.become(LateLog.Manner.AT_ONCE);
+        accounts.create("alice", "of alice");
+        accounts.bind("ROLE_ADMIN", "alice");
+        accounts.bind("ROLE_ADMIN", "bob");
+        new ExternalUsers(log, store, new Secrets()).signIn("ldap", "1", "mei", Set.of("ROLE_ADMIN"));
+        log.become(LateLog.Manner.WAITING);
+        CompletionStage<Void> first = accounts.delete("alice");
+        CompletionStage<Void> deleted = accounts.delete("bob");
+        CompletionStage<Void> demoted = accounts.unbind("ROLE_ADMIN", "bob");
+
+        log.commit(0);
+        log.commit(0);
+        log.commit(0);
+
+        assertThat(first).isCompleted();
+        assertRefused(deleted).hasMessage("cannot delete admin: bob");
+        assertRefused(demoted).hasMessageContaining("the last local one");
+        assertThat(accounts.accounts().isLastLocalAdministrator("bob")).isTrue();
+    }
+
+    @Test
+    void definedAndMappedRolesNeedNoUsers() {
+        log.become(LateLog.Manner.AT_ONCE);
+        accounts.defineRole("defined");
+        for (String role : Set.of("defined", "mapped")) {
+            accounts.grant(new Permission(role, "prod:*:*", "r"));
+            accounts.bind(role, "bob");
+        }
+
+        accounts.delete("bob");
+        assertThat(accounts.accounts().permissions()).hasSize(2);
+        accounts.deleteRole("defined");
+
+        assertThat(accounts.accounts().permissions())
+                .extracting(Permission::role)
+                .containsExactly("mapped");
+    }
+
+    @Test
     void aRoleWithoutUsersIsGrantedNothing() {
         log.become(LateLog.Manner.AT_ONCE);
         accounts.bind("single", "bob");

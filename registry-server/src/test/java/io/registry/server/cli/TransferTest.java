@@ -615,6 +615,30 @@ class TransferTest {
     }
 
     @Test
+    void aDirectoryUserComesWithoutPasswordAndStaysAdministrator() throws IOException {
+        String page = "{\"totalCount\":1,\"pageItems\":[{\"username\":\"LDAP_Mei\",%s}]}";
+        here.call(Call.of("POST", "v3/auth/user").with(Map.of("username", "mei", "password", "of another Mei")));
+        here.call(Call.of("POST", "v3/auth/role").with(Map.of("username", "mei", "role", "ROLE_ADMIN")));
+        try (Stub nacos = openNacos(Map.of(
+                "/users?",
+                page.replace("%s", "\"password\":\"a default\""),
+                "/roles",
+                page.replace("%s", "\"role\":\"ROLE_ADMIN\"")))) {
+            String line = "import --only=users --from=" + nacos.address() + " --server=" + here.address();
+            new TransferRun(line, "").ends(0);
+
+            assertThat(new TransferRun(line, "").ends(0)).doesNotContain("created: ");
+            assertThat(here.call(Call.get("v3/auth/account").with("username", "ldap/mei"))
+                            .toString())
+                    .contains("\"source\":\"ldap\",\"administrator\":true");
+            assertThat(here.call(Call.get("v3/auth/user/hash/list")).toString()).doesNotContainIgnoringCase("ldap");
+        } finally {
+            List.of("mei", "ldap/mei")
+                    .forEach(name -> here.call(Call.of("DELETE", "v3/auth/user").with("username", name)));
+        }
+    }
+
+    @Test
     void aRevokedRoleStaysRevokedWhenTheSourceLosesAndRegainsItsData() throws IOException {
         String role = Unique.name("role");
         String roles = "{\"totalCount\":1,\"pageItems\":[{\"role\":\"%s\",\"username\":\"nacos\"}]}";

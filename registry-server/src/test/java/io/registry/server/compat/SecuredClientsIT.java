@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.compat.driver.Host;
+import io.registry.server.http.RecordJson;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestDirectory;
@@ -140,6 +141,33 @@ class SecuredClientsIT {
             });
             assertThat(administer("GET", "/v3/admin/core/ops/flight?kind=refused&user=" + user))
                     .contains("authorization failed!", "\"detail\":\"instances\"");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V1_4", "V2_5", "V3_2"})
+    @Tag("long")
+    void anApiTokenServesAsPasswordUntilItIsRevoked(ClientVersion version) {
+        String path = "/v3/auth/token?username=shop&name=" + version.name();
+        String token = RecordJson.MAPPER
+                .readTree(administer("POST", path))
+                .at("/data/token")
+                .asString();
+        String service = version + "-token";
+        String list = "/v3/client/ns/instance/list?groupName=" + GROUP + "&serviceName=" + service;
+        Host host = Host.of("127.1.4.1", 8080);
+        try (NacosClient client = NacosClient.start(version, server.address(), "username=shop", "password=" + token)) {
+            client.register(GROUP, service, host);
+            assertThat(client.query(GROUP, service, "")).containsExactly(host.of(GROUP, service));
+
+            administer("DELETE", path);
+
+            assertThatThrownBy(() -> client.register(GROUP, service, host)).hasMessageContaining("token invalid!");
+            // Without a connection to close, the instance ends when its heartbeats have been refused for 30 s.
+            Await.until(
+                    "it is gone",
+                    SOON.multipliedBy(3),
+                    () -> !administer("GET", list).contains("127.1.4.1"));
         }
     }
 

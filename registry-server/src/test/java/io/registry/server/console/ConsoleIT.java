@@ -307,7 +307,7 @@ class ConsoleIT extends BrowserSuite {
                 .seesRow("billing", "Granted");
         tab.go("access?tab=permissions&search=bill").seesRow("config/orders.yaml", "billing");
         tab.click("Roles")
-                .seesRow("ROLE_ADMIN", "nacos")
+                .seesRow("ROLE_ADMIN", "All")
                 .click("Token keys")
                 .sees("never")
                 .click("Users")
@@ -318,6 +318,9 @@ class ConsoleIT extends BrowserSuite {
         tab.page().keyboard().press("Escape");
         tab.sees("Discard what you typed?").click("Keep editing");
         tab.sees("password=PASSWORD").confirm().seesRow("newcomer", "Remove");
+        tab.click("newcomer").click("Give role").confirm().seesRow("config/orders.yaml", "billing");
+        tab.click("Create token").page().locator("dialog input").fill("deploy");
+        tab.confirm().sees("rgt_").confirm().seesRow("deploy", "Only reading");
     }
 
     @Test

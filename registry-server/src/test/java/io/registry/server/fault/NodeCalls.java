@@ -43,21 +43,25 @@ final class NodeCalls {
         return answer.status() == 200 ? answer.body() : "";
     }
 
-    /** Returns the answer, good or bad. The parameters of a POST go in its body, where they may be long. */
+    /**
+     * Returns the answer, good or bad. The parameters of a POST go in its body, where they may be long. A single text in
+     * their place is a JSON body.
+     */
     Answer exchange(String address, Duration max, String method, String path, Object... parameters) {
         StringJoiner form = new StringJoiner("&");
-        for (int i = 0; i < parameters.length; i += 2) {
+        for (int i = 0; i + 1 < parameters.length; i += 2) {
             form.add(
                     parameters[i] + "=" + URLEncoder.encode(String.valueOf(parameters[i + 1]), StandardCharsets.UTF_8));
         }
-        boolean inBody = method.equals("POST");
+        boolean json = parameters.length == 1;
+        boolean inBody = json || method.equals("POST");
         HttpRequest request = Administrator.request(
                         URI.create("http://" + address + "/nacos" + path + (inBody ? "" : "?" + form)))
-                .header("Content-Type", "application/x-www-form-urlencoded")
+                .header("Content-Type", json ? "application/json" : "application/x-www-form-urlencoded")
                 .method(
                         method,
                         inBody
-                                ? HttpRequest.BodyPublishers.ofString(form.toString())
+                                ? HttpRequest.BodyPublishers.ofString(String.valueOf(json ? parameters[0] : form))
                                 : HttpRequest.BodyPublishers.noBody())
                 .timeout(max)
                 .build();

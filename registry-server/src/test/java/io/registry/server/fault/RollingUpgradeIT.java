@@ -47,7 +47,8 @@ class RollingUpgradeIT {
             try (WatchedLists lists = new WatchedLists(cluster);
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
-                writers.leaveOut(Set.of(Stored.VERSIONS));
+                writers.leaveOut(
+                        Set.of(Stored.VERSIONS, Stored.TOKEN, Stored.ROLE, Stored.EXTERNAL_USER, Stored.IMPORT_MARK));
                 writers.start();
                 writers.awaitAllKinds();
                 drainAndCreateAccount(members.get(0));

@@ -4,6 +4,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.fault.Linearizability.Effect;
 import io.registry.server.fault.NodeCalls.Answer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -204,6 +205,121 @@ enum Stored {
         }
     },
 
+    /** The state is its expiry. All are the administrator's. */
+    TOKEN("/v3/auth/token", "no other token|one that is listed") {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            long expiry = TOKEN_EXPIRY_MILLIS + value;
+            return removes(presumed, random)
+                    ? new Write("revoke", request("DELETE", object), Stored::removeIfPresent)
+                    : new Write(
+                            "create " + expiry,
+                            request("POST", object, "expiresAtMillis", expiry),
+                            state -> create(state, "" + expiry));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("name", "token-" + object);
+        }
+
+        @Override
+        Request read(int object) {
+            return new Request("GET", "/v3/auth/token/list", WHOLE_PAGE);
+        }
+
+        @Override
+        String state(JsonNode data, int object) {
+            return field(data, "name", "token-" + object, "expiresAtMillis");
+        }
+    },
+
+    /** A role without users. */
+    ROLE("/v3/auth/role/definition", Stored.NEVER) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            return removes(presumed, random)
+                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
+                    : new Write("define", request("POST", object), state -> done(PRESENT));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("role", "role-" + object + "-");
+        }
+
+        @Override
+        Request read(int object) {
+            return new Request("GET", "/v3/auth/role/definition/list", List.of("search", "role-" + object + "-"));
+        }
+    },
+
+    /** The state is whether it is an administrator. */
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!") {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            if (!removes(presumed, random)) {
+                return new Write(
+                        "create",
+                        new Request("POST", "/v3/auth/account", List.of("source", "ldap", "username", object + "-")),
+                        state -> done(state.equals(ABSENT) ? "false" : state));
+            }
+            return switch (random.nextInt(3)) {
+                case 0 ->
+                    new Write("delete", new Request("DELETE", "/v3/auth/user", key(object)), state -> done(ABSENT));
+                case 1 ->
+                    new Write(
+                            "promote",
+                            request("POST", object, "role", "ROLE_ADMIN"),
+                            state -> state.equals("false") ? done("true") : declined(state));
+                default ->
+                    new Write(
+                            "demote",
+                            request("DELETE", object, "role", "ROLE_ADMIN"),
+                            state -> done(state.equals(ABSENT) ? ABSENT : "false"));
+            };
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return List.of("username", "ldap/" + object + "-");
+        }
+
+        @Override
+        Request read(int object) {
+            return new Request("GET", "/v3/auth/account/list", List.of("search", "ldap/" + object + "-"));
+        }
+
+        @Override
+        String state(JsonNode data, int object) {
+            return field(data, "source", "ldap", "administrator");
+        }
+    },
+
+    /** The state is its fingerprint. */
+    IMPORT_MARK(Stored.MARKS, Stored.NEVER) {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            String print = removes(presumed, random) ? "" : "f" + value;
+            String json = "{\"marks\":[{\"item\":\"user " + object + "\",\"remote\":\"r\",\"fingerprint\":\"" + print
+                    + "\"}]}";
+            return new Write(
+                    "set " + print,
+                    new Request("PUT", MARKS, List.of(json)),
+                    state -> done(print.isEmpty() ? ABSENT : print));
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return WHOLE_PAGE;
+        }
+
+        @Override
+        String state(JsonNode data, int object) {
+            return field(data, "item", "user " + object, "fingerprint");
+        }
+    },
+
     USER("/v3/auth/user", Stored.EXISTS) {
         @Override
         Write write(int object, int value, String presumed, Random random) {
@@ -229,6 +345,10 @@ enum Stored {
     static final String ABSENT = "absent";
 
     private static final String HISTORY = "/v3/admin/cs/history";
+    private static final String MARKS = "/v3/admin/core/import/marks";
+    private static final List<Object> WHOLE_PAGE = List.of("pageSize", 500);
+    private static final long TOKEN_EXPIRY_MILLIS =
+            System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     private static final String PRESENT = "present";
     private static final String DONE = "done";
     private static final String DECLINED = "declined";
@@ -271,10 +391,29 @@ enum Stored {
         return data.required("pageItems").isEmpty() ? ABSENT : PRESENT;
     }
 
+    /** For a kind whose {@link #read} shows other objects too. */
+    String state(JsonNode data, int object) {
+        return state(data);
+    }
+
+    /** Returns how many objects may exist: a user's tokens are limited, and all marks must fit on one page. */
+    final int objectsMax() {
+        return this == TOKEN ? 90 : this == IMPORT_MARK ? 490 : Integer.MAX_VALUE;
+    }
+
+    private static String field(JsonNode page, String keyField, String key, String field) {
+        return page.required("pageItems")
+                .valueStream()
+                .filter(item -> item.required(keyField).asString().equals(key))
+                .map(item -> item.required(field).asString())
+                .findAny()
+                .orElse(ABSENT);
+    }
+
     /** Returns the state that the answer to {@link #read} shows, or null if the member did not say. */
-    final @Nullable String shown(Answer answer) {
+    final @Nullable String shown(Answer answer, int object) {
         if (answer.status() == 200) {
-            return state(answer.data());
+            return state(answer.data(), object);
         }
         return READ_ABSENT.matcher(answer.body()).find() ? ABSENT : null;
     }

@@ -115,8 +115,10 @@ final class Writers implements AutoCloseable {
                     "writes of all kinds through " + members,
                     SETTLED,
                     () -> members.stream()
-                            .allMatch(member ->
-                                    answered.getOrDefault(member, Set.of()).containsAll(kinds)));
+                            .allMatch(member -> kinds.stream()
+                                    .allMatch(kind -> isExhausted(kind)
+                                            || answered.getOrDefault(member, Set.of())
+                                                    .contains(kind))));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; answered: " + answered, e);
         }
@@ -157,8 +159,9 @@ final class Writers implements AutoCloseable {
             try {
                 // A write with an unknown outcome may still be committed between the reads.
                 Await.until("equal state", SETTLED, () -> {
-                    members.forEach(member ->
-                            states.put(member, history.kind.shown(send(member, history.kind.read(history.object)))));
+                    members.forEach(member -> states.put(
+                            member,
+                            history.kind.shown(send(member, history.kind.read(history.object)), history.object)));
                     return !states.containsValue(null) && new HashSet<>(states.values()).size() == 1;
                 });
             } catch (AssertionError e) {
@@ -225,8 +228,15 @@ final class Writers implements AutoCloseable {
     private Stored kind(Random random) {
         List<Stored> all = kinds;
         Stored kind = random.nextInt(4) == 0 ? Stored.CONFIGURATION : all.get(random.nextInt(all.size()));
+        if (isExhausted(kind)) {
+            return Stored.CONFIGURATION;
+        }
         // Hashing a password takes as long as dozens of other writes.
         return kind == Stored.USER && random.nextInt(3) > 0 ? Stored.CONFIGURATION : kind;
+    }
+
+    private boolean isExhausted(Stored kind) {
+        return histories().stream().filter(history -> history.kind == kind).count() >= kind.objectsMax();
     }
 
     private void writeOnce(History history, Random random) {

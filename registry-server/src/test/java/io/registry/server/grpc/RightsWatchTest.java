@@ -9,9 +9,11 @@ import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.service.Selection;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RightsWatchTest {
@@ -20,9 +22,9 @@ class RightsWatchTest {
 
     private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
 
-    private void connect(String user) {
+    private void connect(Principal user) {
         GrpcFixture.Client client = node.connect();
-        client.connection().usedBy(Principal.user(user));
+        client.connection().usedBy(user);
         node.core
                 .operators
                 .connections()
@@ -36,9 +38,8 @@ class RightsWatchTest {
         node.core.store.apply(new PersistentCommand.BindRole(Account.ADMIN_ROLE, name));
     }
 
-    /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */
-    @Test
-    void connectionsOfADeletedUserCloseEvenWhenTheLoopIsFull() {
+    @BeforeEach
+    void start() {
         AccessPolicy policy = new AccessPolicy(
                 node.core.store,
                 credentials -> Authenticator.Identity.unknown("not asked here"),
@@ -55,10 +56,29 @@ class RightsWatchTest {
                         new Authorizer(policy, refused -> {}),
                         node.core.loop)
                 .start();
+    }
+
+    @Test
+    void aConnectionClosesWhenItsApiTokenExpires() {
+        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, node.core.time.wallMillis() + 10_000, 0);
+        node.core.store.apply(new PersistentCommand.CreateToken(token));
+        connect(Principal.of(token));
+        connect(Principal.user("bob"));
+        node.core.time.advance(EVERY.multipliedBy(9));
+        assertThat(node.manager.count()).isEqualTo(2);
+
+        node.core.time.advance(EVERY.multipliedBy(3));
+
+        assertThat(node.manager.count()).isOne();
+    }
+
+    /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */
+    @Test
+    void connectionsOfADeletedUserCloseEvenWhenTheLoopIsFull() {
         for (int i = 0; i < 2_500; i++) {
-            connect("bob");
+            connect(Principal.user("bob"));
         }
-        connect("alice");
+        connect(Principal.user("alice"));
         node.core.time.advance(EVERY.multipliedBy(5));
         assertThat(node.manager.count()).isEqualTo(2_501);
 

@@ -80,6 +80,8 @@ class LevelAgreementTest {
                                 new ConfigEntry("x".repeat(1 << 20), "md5", "text", "", "", 0, 0, 1),
                                 null)))
                         .hasMessageContaining("needs feature level 3");
+                assertThatThrownBy(() -> leader.propose(new PersistentCommand.DefineRole("apps")))
+                        .hasMessageContaining("needs feature level 8, and member " + old.member.http());
                 ConfigKey key = new ConfigKey("", "g", "a");
                 for (PersistentCommand command : List.of(
                         new PersistentCommand.PurgeHistory(key, 1),

@@ -116,6 +116,7 @@ class RegistryPropertiesTest {
         expected.put("registry.loss-guard.hold", "60s");
         expected.put("registry.flight-recorder.enabled", "true");
         expected.put("registry.flight-recorder.size", "128MB");
+        expected.put("registry.flight-recorder.stdout", "false");
         expected.put("registry.backup.directory", "");
         expected.put("registry.backup.interval", "1h");
         expected.put("registry.backup.keep", "24");

@@ -7,6 +7,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.FakeLog;
+import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
@@ -71,6 +72,28 @@ class BackupFileTest {
         assertThat(state.accounts().keys()).isNotEmpty();
         assertThat(store.state()).isEqualTo(state.portable());
         assertThat(bytes(store.state())).isEqualTo(bytes(state));
+    }
+
+    @Test
+    void aRestoreDoesNotBringBackARetiredAdministrator() throws IOException {
+        SigningKey key = new SigningKey("k", "b25l", 1, 0);
+        for (PersistentCommand retirement :
+                List.of(new PersistentCommand.DemoteUser("nacos"), new PersistentCommand.DeleteUser("nacos"))) {
+            PersistentStore saved = new PersistentStore();
+            List.of(
+                            new PersistentCommand.FoundAccess("nacos", "shared", key),
+                            new PersistentCommand.PutUser("ann", "hash", null),
+                            new PersistentCommand.BindRole("ROLE_ADMIN", "ann"),
+                            new PersistentCommand.CreateToken(new ApiToken("id", "ann", "ci", "hash", true, 1, 2, 3)),
+                            retirement)
+                    .forEach(saved::apply);
+            PersistentStore store = new PersistentStore();
+            store.apply(new PersistentCommand.FoundAccess("nacos", "new", key));
+
+            restore(check(bytes(saved.state())), store, Long.MAX_VALUE);
+
+            assertThat(store.state().accounts()).isEqualTo(saved.state().accounts());
+        }
     }
 
     @Test

@@ -29,7 +29,8 @@ final class AuditRoutes {
     private static final Param.Given<Integer> PORT = Param.integer(
                     "port", "Only entries about instances with this port; 0 means any.")
             .orElse(0);
-    private static final Param<String> USER = Param.text("user", "Only entries of this caller.");
+    private static final Param<String> USER =
+            Param.text("user", "Only entries of this caller; for a user, also those of its API tokens.");
     private static final Param.Given<Long> BEFORE = Param.natural(
                     "before", "The value of next from the previous page, which may be short or empty.")
             .orElse(Long.MAX_VALUE);
@@ -101,7 +102,7 @@ final class AuditRoutes {
         return RecordJson.success(new Entries(auditLog.droppedCount(), rows, page.next() > 0 ? page.next() : null));
     }
 
-    private static Row row(AuditEntry entry) {
+    static Row row(AuditEntry entry) {
         return new Row(
                 entry.number(),
                 entry.atMillis(),

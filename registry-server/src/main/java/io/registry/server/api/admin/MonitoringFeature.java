@@ -66,7 +66,7 @@ public final class MonitoringFeature implements Feature {
                 .addTo(routes);
         new ClientRoutes(core.clientCatalog(), subscribers, core.time()).addTo(routes);
         new AuditRoutes(node.audit()).addTo(routes);
-        new ProblemRoutes(everywhere, starting).addTo(routes);
+        new ProblemRoutes(everywhere, starting, node.policy()).addTo(routes);
         new ServerStateRoutes(config.self(), config.loginRequired(), config.standalone()).addTo(routes);
         if (config.prometheusDiscovery()) {
             new PrometheusRoutes(node.discovery(), config.listBytesMax()).addTo(routes);

@@ -1,5 +1,7 @@
 package io.registry.server.api.admin;
 
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.member.Problem;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.http.Access;
@@ -13,6 +15,7 @@ import io.registry.server.http.Watch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,33 +33,56 @@ final class ProblemRoutes {
             Map<String, String> values,
             List<String> members) {}
 
+    /** These affect every user, and name neither services nor callers. */
+    private static final Set<Problem.Kind> OF_CLUSTER = Set.of(
+            Problem.Kind.NO_MAJORITY,
+            Problem.Kind.NOT_SERVING,
+            Problem.Kind.CHANGES_REFUSED,
+            Problem.Kind.STATE_STALE,
+            Problem.Kind.MEMBER_DOWN,
+            Problem.Kind.MEMBER_OLDER);
+
+    private final AccessPolicy policy;
     private final ClusterProblems problems;
     private final Supplier<@Nullable Problem> starting;
 
     /** {@code starting} says what this node is waiting for, and gives null once it has started. */
-    ProblemRoutes(ClusterProblems problems, Supplier<@Nullable Problem> starting) {
+    ProblemRoutes(ClusterProblems problems, Supplier<@Nullable Problem> starting, AccessPolicy policy) {
+        this.policy = policy;
         this.problems = problems;
         this.starting = starting;
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/core/state", Access.inspect(Subject.ALL))
+        routes.under("/v3/admin/core/state", Access.inspect(Subject.ALL).orVisible())
                 .get("/problems", problemsOperation(), Watch.ACROSS_MEMBERS);
     }
 
     private Operation problemsOperation() {
         return Operation.of("Lists the cluster's current problems, with advice.", this::problems)
+                .params(Access.VISIBLE)
                 .returns(Row[].class);
     }
 
     private Response problems(HttpCall call) {
         List<Row> rows = new ArrayList<>();
-        call.await(problems.everywhere()).forEach(report -> rows.add(row(report.problem(), report.members())));
+        call.await(problems.everywhere()).stream()
+                .filter(report -> OF_CLUSTER.contains(report.problem().kind())
+                        || policy.mayInspect(call.caller(), concerned(report.problem())))
+                .forEach(report -> rows.add(row(report.problem(), report.members())));
         Problem start = starting.get();
         if (start != null) {
             rows.add(0, row(start, List.of(start.subject())));
         }
         return RecordJson.success(rows);
+    }
+
+    private static Resource concerned(Problem problem) {
+        Map<String, String> values = problem.values();
+        return new Resource(
+                values.getOrDefault("namespaceId", Resource.ALL),
+                values.getOrDefault("groupName", Resource.ALL),
+                values.getOrDefault("serviceName", Resource.ALL));
     }
 
     private static Row row(Problem problem, List<String> members) {

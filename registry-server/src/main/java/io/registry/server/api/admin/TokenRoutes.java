@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.TokenOperator;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -39,6 +40,8 @@ final class TokenRoutes {
     private static final Param.Given<Boolean> READ_ONLY = Param.bool(
                     "readOnly", "Whether it may only read services and configuration.")
             .orElse(false);
+    private static final List<String> CREATION =
+            List.of(USER.name(), NAME.name(), READ_ONLY.name(), Expiry.AFTER.name(), Expiry.AT.name(), "accessToken");
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     /** Only the response to its creation has the token. A time of 0 means never. */
@@ -83,6 +86,13 @@ final class TokenRoutes {
                     ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED + " A provider's JWT cannot create API tokens");
         }
         Params params = call.params();
+        // A misspelled limit must not yield a token without it.
+        params.asMap().keySet().stream()
+                .filter(name -> !CREATION.contains(name))
+                .findAny()
+                .ifPresent(name -> {
+                    throw Params.refusal(UntrustedText.truncate(name), "given", "only " + String.join(", ", CREATION));
+                });
         String user = policy.managedUser(call.caller(), params.get(USER));
         TokenOperator.Created created = call.await(tokens.create(
                 user, params.get(NEW_NAME), params.get(READ_ONLY), Expiry.read(params, wallMillis.getAsLong())));

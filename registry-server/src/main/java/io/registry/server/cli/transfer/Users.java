@@ -1,6 +1,7 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.remote.Call;
@@ -24,6 +25,12 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
     /** The target computes a hash for each user, and logins wait for the same processors. */
     private static final int USER_THREADS = 2;
 
+    /** Nacos keeps a directory's user under this prefix, with a well-known password that must not come along. */
+    private static final String NACOS_LDAP = "LDAP_";
+
+    private static final String LDAP = "ldap";
+    private static final String NO_PASSWORD = "that of the directory";
+
     private static final String FOREIGN =
             "at the target, other users have a role of this name; --overwrite joins the two roles";
 
@@ -41,18 +48,37 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
     }
 
     private void settleUsers(Set<String> taken) throws IOException, InterruptedException {
-        Map<String, String> theirs = hashes(source);
+        Map<String, String> theirs = new TreeMap<>();
+        hashes(source)
+                .forEach((name, hash) -> theirs.put(nameAtTarget(name), isOfDirectory(name) ? NO_PASSWORD : hash));
         Map<String, String> ours = hashes(target);
+        if (theirs.containsValue(NO_PASSWORD)) {
+            target
+                    .list(
+                            Call.get("v3/auth/account/list"),
+                            row -> Map.entry(Json.required(row, "username"), Json.text(row, "source")),
+                            Map.Entry::getKey)
+                    .stream()
+                    .filter(user -> user.getValue().equals(LDAP) && theirs.containsKey(user.getKey()))
+                    .forEach(user -> ours.put(user.getKey(), NO_PASSWORD));
+        }
         if (theirs.remove(Account.ADMINISTRATOR) != null) {
             pass.note("the administrator " + Account.ADMINISTRATOR + " keeps the password that it has at the target");
         }
         pass.each(Item.Kind.USER, theirs.entrySet(), USER_THREADS, user -> {
             String name = user.getKey();
             String present = ours.get(name);
-            Call write = Call.of("POST", "v3/auth/user/hash")
-                    .with("username", name)
-                    .with("passwordHash", user.getValue())
-                    .with("overwrite", present != null);
+            Call write = user.getValue().equals(NO_PASSWORD)
+                    ? Call.of("POST", "v3/auth/account")
+                            .with("source", LDAP)
+                            .with(
+                                    "username",
+                                    name.substring(
+                                            ExternalUsers.plainName(LDAP, "").length()))
+                    : Call.of("POST", "v3/auth/user/hash")
+                            .with("username", name)
+                            .with("passwordHash", user.getValue())
+                            .with("overwrite", present != null);
             if (pass.settle(
                     new Item(Item.Kind.USER, name),
                     Map.of("password", user.getValue()),
@@ -62,6 +88,14 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
             }
         });
         nameOthers(Item.Kind.USER, ours.keySet(), theirs.keySet(), name -> name);
+    }
+
+    private static boolean isOfDirectory(String name) {
+        return name.startsWith(NACOS_LDAP);
+    }
+
+    private static String nameAtTarget(String name) {
+        return isOfDirectory(name) ? ExternalUsers.plainName(LDAP, name.substring(NACOS_LDAP.length())) : name;
     }
 
     private <T> void nameOthers(Item.Kind kind, Set<T> ours, Set<T> theirs, Function<T, String> name) {
@@ -91,18 +125,27 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
     private void settleRoles(Set<String> taken, Set<String> foreign) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "username");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "role", fields));
-        Set<Map<String, String>> theirs = new HashSet<>(rows(source, "role", fields));
+        Set<Map<String, String>> theirs = new HashSet<>();
+        for (Map<String, String> row : rows(source, "role", fields)) {
+            row.computeIfPresent("username", (field, name) -> nameAtTarget(name));
+            theirs.add(row);
+        }
+        // Even a server that has lost its data has this one, unless its administrators have retired that user.
+        Map<String, String> builtIn = Map.of("role", Account.ADMIN_ROLE, "username", Account.ADMINISTRATOR);
+        if (!ours.contains(builtIn)) {
+            theirs.remove(builtIn);
+        }
         if (!pass.overwrites()) {
             ours.stream()
                     .filter(row -> !theirs.contains(row) || !taken.contains(row.getOrDefault("username", "")))
                     .forEach(row -> foreign.add(row.getOrDefault("role", "")));
+            // It means the same everywhere.
+            foreign.remove(Account.ADMIN_ROLE);
         }
         pass.each(Item.Kind.ROLE, theirs, Workers.THREADS, row -> {
             Item item = new Item(Item.Kind.ROLE, role(row));
             if (ours.contains(row)) {
                 pass.settle(item, row, row, () -> {});
-            } else if (Account.ADMIN_ROLE.equals(row.get("role"))) {
-                pass.leave(item, "here only " + Account.ADMINISTRATOR + " administers; give this user permissions");
             } else if (!taken.contains(row.getOrDefault("username", ""))) {
                 pass.leave(item, "its user was not taken");
             } else if (foreign.contains(row.getOrDefault("role", ""))) {
@@ -115,8 +158,6 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                         () -> target.call(Call.of("POST", "v3/auth/role").with(row)));
             }
         });
-        // Even a server that has lost its data has this one.
-        Map<String, String> builtIn = Map.of("role", Account.ADMIN_ROLE, "username", Account.ADMINISTRATOR);
         ours.remove(builtIn);
         theirs.remove(builtIn);
         nameOthers(Item.Kind.ROLE, ours, theirs, Users::role);

@@ -101,11 +101,6 @@ class AccountsIT {
                 "/v1/auth/roles",
                 "role=reader&username=alice",
                 "user 'alice' already bound to the role 'reader'!");
-        assertBad(
-                "POST",
-                "/v1/auth/roles",
-                "role=ROLE_ADMIN&username=alice",
-                "role 'ROLE_ADMIN' is not permitted to create!");
         assertBad("POST", "/v1/auth/roles", "role=reader&username=nobody", "user 'nobody' not found!");
         assertThat(get("/v1/auth/roles?pageNo=1&pageSize=10&search=accurate"))
                 .contains("{\"role\":\"reader\",\"username\":\"alice\"},")

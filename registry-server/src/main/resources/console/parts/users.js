@@ -1,0 +1,225 @@
+// Users and their roles, and the page with all rights of one user.
+/** @import {Account} from '../types.js' */
+/** @import {Field} from '../action.js' */
+import {announce, propose} from '../action.js';
+import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
+import {link, listing, route} from '../route.js';
+import {session} from '../session.js';
+import {count, t, term} from '../text.js';
+import {button, card, filter, heading, icon, linkButton, loaded, notice, pager, table, textLink} from '../ui.js';
+import {ADMIN_ROLE, choices, grantTo, names, permissionTable, removal} from './permissions.js';
+import {tokens} from './tokens.js';
+
+const PASSWORD_MIN = 8;
+
+const need = () => t('administrator');
+const manages = () => Boolean(session.user?.globalAdmin);
+
+/** @param {Account} account */
+const allRoles = ({roles, groupRoles}) => [...new Set([...roles, ...groupRoles])].sort();
+
+/** @param {string} name @returns {Field} */
+const passwordField = name => ({
+  name,
+  label: t('password'),
+  type: 'password',
+  min: PASSWORD_MIN,
+  hint: t('passwordHint', PASSWORD_MIN),
+});
+
+export function users() {
+  const {search, role, pageNo} = route().params;
+  return card(
+    role ? t('usersWithRole', role) : t('tab.users'),
+    loaded(
+      watch('auth/account/list', {role}, {search, pageNo}),
+      page => [
+        table(page.pageItems, [
+          {title: t('user'), cell: row => textLink(row.username, link('access', {user: row.username}))},
+          {title: t('logsInWith'), cell: row => term('accountOf', row.source)},
+          {title: t('tab.roles'), cell: row => allRoles(row).join(', ') || '–'},
+          {
+            title: t('actions'),
+            kind: 'actions',
+            cell: row => [
+              passwordButton(row),
+              removal(
+                'auth/user',
+                {username: row.username},
+                t(row.source === 'local' ? 'removeUserEffect' : 'removeExternalEffect'),
+              ),
+            ],
+          },
+        ]),
+        pager(page),
+      ],
+      need(),
+    ),
+    tools('auth/user', [{name: 'username', label: t('user')}, passwordField('password')], t('createUserEffect')),
+  );
+}
+
+export function roles() {
+  const {search, pageNo} = listing();
+  return card(
+    t('tab.roles'),
+    loaded(
+      watch('auth/role/definition/list', {}, {search, pageNo}),
+      page => [
+        table(page.pageItems, [
+          {
+            title: t('role'),
+            cell: row => html`${row.role}${row.outlivesUsers ? nothing : html`<small>${t('endsWithUsers')}</small>`}`,
+          },
+          {
+            title: t('tab.users'),
+            kind: 'number',
+            cell: ({role, users}) => textLink(count(users), link('access', {tab: 'users', role})),
+          },
+          {
+            title: t('tab.permissions'),
+            kind: 'number',
+            cell: ({role, permissions}) =>
+              role === ADMIN_ROLE
+                ? t('all')
+                : textLink(count(permissions), link('access', {tab: 'permissions', search: role})),
+          },
+          {
+            title: t('actions'),
+            kind: 'actions',
+            cell: ({role, outlivesUsers}) =>
+              role === ADMIN_ROLE
+                ? nothing
+                : [
+                    outlivesUsers ? nothing : button(t('keepRole'), () => keep(role)),
+                    button(t('grant'), () => grantTo(role)),
+                    removal('auth/role/definition', {role}, t('deleteRoleEffect')),
+                  ],
+          },
+        ]),
+        pager(page),
+      ],
+      need(),
+    ),
+    tools('auth/role/definition', [{name: 'role', label: t('role')}], t('createRoleEffect')),
+  );
+}
+
+/** Others than administrators see their own page in place of the access screen. @param {string} username */
+export function userPage(username) {
+  const found = watch('auth/account', {username});
+  const account = found.data?.account;
+  const source = account ? `${t('logsInWith')}: ${term('accountOf', account.source)}` : '';
+  const password = account && passwordButton(account);
+  const history = linkButton([icon('history'), t('history')], link('history', {search: username, namespaceId: ''}));
+  return [
+    manages()
+      ? heading(
+          username,
+          source,
+          [history, password],
+          [
+            [t('access'), link('access')],
+            [t('tab.users'), link('access', {tab: 'users'})],
+          ],
+        )
+      : heading(t('access'), `${username} · ${source}`, password),
+    loaded(
+      found,
+      ({account, permissions}) => [
+        rolesOf(account),
+        card(
+          t(manages() ? 'tab.permissions' : 'yourPermissions'),
+          account.administrator ? notice('info', t('mayDoAll')) : permissionTable(permissions),
+        ),
+        tokens(username),
+      ],
+      need(),
+    ),
+  ];
+}
+
+/** @param {Account} account */
+function rolesOf(account) {
+  const {username, roles, groupRoles} = account;
+  /** @param {string} role */
+  const origin = role =>
+    [roles.includes(role) && t('givenByHand'), groupRoles.includes(role) && t('givenByGroup')]
+      .filter(Boolean)
+      .join(', ');
+  return card(
+    t('tab.roles'),
+    table(
+      allRoles(account),
+      [
+        {title: t('role'), cell: role => role},
+        {title: t('givenBy'), cell: origin},
+        manages() && {
+          title: t('actions'),
+          kind: 'actions',
+          cell: role =>
+            roles.includes(role) ? removal('auth/role', {role, username}, t('removeRoleEffect')) : nothing,
+        },
+      ],
+      {empty: t('noRoles')},
+    ),
+    manages() ? button([icon('plus'), t('giveRole')], () => giveRole(account)) : nothing,
+  );
+}
+
+/** @param {Account} account */
+async function giveRole({username, roles}) {
+  const all = await names('auth/role/search');
+  if (!all) return;
+  // The widest role comes last, so that it is not the default.
+  const offered = [...all.filter(role => role !== ADMIN_ROLE), ADMIN_ROLE].filter(role => !roles.includes(role));
+  if (!offered.length) return announce(t('roleFirst'));
+  propose({
+    title: t('giveRole'),
+    subject: username,
+    need: need(),
+    fields: [{name: 'role', label: t('role'), options: choices(offered)}],
+    effect: ({role}) => (role === ADMIN_ROLE ? notice('warn', t('mayDoAll')) : t('joinsRole', username)),
+    calls: ({role}) => ({method: 'POST', path: 'auth/role', params: {role, username}}),
+    undo: ({role}) => ({method: 'DELETE', path: 'auth/role', params: {role, username}}),
+  });
+}
+
+/** @param {string} role */
+function keep(role) {
+  propose({
+    title: t('keepRole'),
+    subject: role,
+    need: need(),
+    effect: () => t('createRoleEffect'),
+    calls: () => ({method: 'POST', path: 'auth/role/definition', params: {role}}),
+  });
+}
+
+/** @param {Account} account */
+function passwordButton({username, source}) {
+  const change = () =>
+    propose({
+      title: t('changePassword'),
+      subject: username,
+      need: t('passwordLogin'),
+      fields: [passwordField('newPassword')],
+      effect: () => t('passwordEffect'),
+      calls: values => ({method: 'PUT', path: 'auth/user', params: {username, ...values}}),
+    });
+  return source === 'local' ? button(t('changePassword'), change) : nothing;
+}
+
+/** @param {string} path @param {Field[]} fields @param {string} effect */
+function tools(path, fields, effect) {
+  const create = () =>
+    propose({
+      title: t('create'),
+      need: need(),
+      fields,
+      effect: () => effect,
+      calls: params => ({method: 'POST', path, params}),
+    });
+  return [filter('search', t('search')), button([icon('plus'), t('create')], create, 'primary')];
+}

@@ -1,0 +1,123 @@
+package io.registry.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.core.LateLog;
+import io.registry.server.core.persistent.Account;
+import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentStore;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** API tokens and external users, on a virtual clock. */
+class TokensAndExternalUsersTest {
+
+    private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
+    private final PersistentStore store = new PersistentStore();
+    private final LateLog log = new LateLog(store);
+    private final Secrets secrets = new Secrets();
+    private final Tokens tokens = new Tokens(store, List.of(), Duration.ofHours(5), now::get);
+    private final TokenOperator apiTokens = new TokenOperator(log, store, tokens, secrets, now::get);
+    private final ExternalUsers external = new ExternalUsers(log, store, secrets);
+    private final AccountOperator accounts = new AccountOperator(log, store, new BcryptPasswords(1, 4), Set.of());
+
+    @BeforeEach
+    void found() {
+        store.apply(new PersistentCommand.FoundAccess("nacos", "hash", secrets.signingKey(now.get())));
+    }
+
+    private static <T extends @Nullable Object> T done(CompletionStage<T> stage) {
+        assertThat(stage).isDone();
+        return stage.toCompletableFuture().join();
+    }
+
+    @Test
+    void aLoginWithATokenExpiresWithIt() {
+        var created = done(apiTokens.create("nacos", "ci", true, now.get() + 1_000));
+        String login = tokens.issue("nacos", new Principal.Token(created.token().id(), "ci", true));
+        now.addAndGet(999);
+        assertThat(tokens.check(login)).isEqualTo(tokens.check(created.text()));
+        assertThat(tokens.check(login).principal().isReadOnly()).isTrue();
+
+        now.incrementAndGet();
+
+        assertThat(tokens.check(login).problem()).isEqualTo("token expired!");
+        assertThat(tokens.check(created.text()).problem()).isEqualTo("token expired!");
+    }
+
+    @Test
+    void anHourOfCallsStoresTheLastUseSixTimes() {
+        String token = done(apiTokens.create("nacos", "ci", false, 0)).text();
+        Set<Long> stored = new HashSet<>();
+        for (int second = 0; second < 3_600; second++) {
+            now.addAndGet(1_000);
+            assertThat(tokens.check(token).problem()).isNull();
+            done(apiTokens.recordUses());
+            stored.add(accounts.accounts().tokensOf("nacos").get(0).lastUsedMillis());
+        }
+        assertThat(stored).hasSize(6).doesNotContain(0L);
+        assertThat(apiTokens.lastUsedMillis(
+                        accounts.accounts().tokensOf("nacos").get(0)))
+                .isEqualTo(now.get());
+    }
+
+    @Test
+    void anExternalUserIsKnownByIdAndInheritsNothingByName() {
+        accounts.create("ldap/ann", "a local one");
+        Account first = done(external.signIn("ldap", "1", "Nacos", List.of()));
+
+        assertThat(first.name()).isEqualTo("ldap/nacos");
+        assertThat(first.allRoles()).isEmpty();
+        assertThat(done(external.signIn("ldap", "2", "nacos", List.of())).name())
+                .startsWith("ldap/nacos~");
+        assertThat(done(external.signIn("ldap", "3", "ann", List.of())).name()).startsWith("ldap/ann~");
+        Account odd = done(external.signIn("oidc", "1", "a \"b\" ".repeat(50), List.of()));
+        assertThat(tokens.check(tokens.issue(odd)).principal().name())
+                .startsWith("oidc/a__b_")
+                .hasSize(64);
+        assertThatThrownBy(() -> done(accounts.resetPassword("ldap/nacos", "a password")))
+                .hasMessageContaining("expected: a local user");
+        log.become(LateLog.Manner.WAITING);
+        assertThat(done(external.signIn("ldap", "1", "renamed", List.of()))).isEqualTo(first);
+    }
+
+    @Test
+    void leavingAGroupKeepsRolesGivenByHandAndThePermissionsOfTheRole() {
+        external.importUser("ldap", "Mei");
+        accounts.bind("auditors", "ldap/mei");
+        assertThat(done(external.signIn("ldap", "1", "MEI", List.of("apps"))).allRoles())
+                .containsExactly("apps", "auditors");
+        Permission permission = new Permission("apps", "dev:*:*", "r");
+        accounts.grant(permission);
+
+        assertThat(done(external.signIn("ldap", "1", "mei", List.of())).allRoles())
+                .containsExactly("auditors");
+        accounts.delete("ldap/mei");
+
+        assertThat(accounts.accounts().permissions()).containsExactly(permission);
+    }
+
+    @Test
+    void theCredentialsOfAnExternalUserAreBoundedAndEndWithIt() {
+        String login = tokens.issue(done(external.signIn("ldap", "1", "mei", List.of())));
+        var created = done(apiTokens.create("ldap/mei", "laptop", false, 0));
+        assertThat(created.token().expiresAtMillis())
+                .isEqualTo(now.get() + Duration.ofDays(30).toMillis());
+        List<String> both = List.of(login, created.text());
+        assertThat(both).allMatch(each -> tokens.check(each).problem() == null);
+
+        accounts.delete("ldap/mei");
+        done(external.signIn("ldap", "1", "mei", List.of()));
+
+        assertThat(both).noneMatch(each -> tokens.check(each).problem() == null);
+    }
+}
