@@ -36,8 +36,9 @@ export function heldText(key, nid) {
 /**
  * Compares the details and texts of two entries; null stands for an absent one.
  * @param {Text | null} before @param {Text | null} after @param {string} beforeLabel @param {string} afterLabel
+ * @param {Set<number>} [picked] See `sideBySide`.
  */
-export function comparison(before, after, beforeLabel, afterLabel) {
+export function comparison(before, after, beforeLabel, afterLabel, picked) {
   /** @param {string | undefined} value */
   const shown = value => value || t('notSet');
   const details = DETAILS.map(([name, label]) =>
@@ -45,7 +46,7 @@ export function comparison(before, after, beforeLabel, afterLabel) {
       ? nothing
       : html`<p class="detail">${t(label)} <del>${shown(before[name])}</del> → <ins>${shown(after[name])}</ins></p>`,
   );
-  return [details, sideBySide(before?.content ?? '', after?.content ?? '', {beforeLabel, afterLabel})];
+  return [details, sideBySide(before?.content ?? '', after?.content ?? '', {beforeLabel, afterLabel, picked})];
 }
 
 /** Stores the text of a change again. @param {Key} key @param {string} nid @param {Entry | null} present */

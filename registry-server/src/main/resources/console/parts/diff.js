@@ -1,5 +1,6 @@
 // Two texts side by side. Equal lines are folded, and what is shown is bounded.
 import {html, nothing, render} from '../lit.js';
+import {redraw} from '../route.js';
 import {language, t} from '../text.js';
 import {button} from '../ui.js';
 import {align} from './align.js';
@@ -16,17 +17,31 @@ const CHANGED_CHARS_MAX = 2_000;
 const WORD = /\r\n|\w+| +|[^]/gu;
 const UNSEEN = /\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
-/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean}} Sides */
+/** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean,
+ *   picked?: Set<number>}} Sides */
 /** @typedef {{text: string, changed: boolean}} Piece */
 
 /**
  * Compares only when a text has changed, so a view may call this each time it renders.
- * @param {string} before @param {string} after @param {{beforeLabel: string, afterLabel: string}} labels
+ * @param {string} before @param {string} after @param {{beforeLabel: string, afterLabel: string, picked?: Set<number>}} labels
+ *   With `picked`, each difference has a checkbox that adds its row to that set.
  */
 export function sideBySide(before, after, labels) {
   return before === after
     ? html`<p>${t('unchanged')}</p>`
     : html`<text-diff .sides=${{before, after, ...labels, language, revealed: isRevealed()}}></text-diff>`;
+}
+
+/**
+ * Returns one of two texts with the picked rows of the other.
+ * @param {string} before @param {string} after @param {Set<number>} picked @param {boolean} intoAfter
+ */
+export function merged(before, after, picked, intoAfter) {
+  const [a, b] = [linesOf(before), linesOf(after)];
+  const lines = align(a, b).flatMap(([i, j], at) => (picked.has(at) === intoAfter ? a[i] : b[j]) ?? []);
+  // A last line may have no end, and no longer be the last.
+  const end = /\r\n|\r|\n/.exec(intoAfter ? after : before)?.[0] ?? '\n';
+  return lines.map((line, at) => (at < lines.length - 1 && line === withoutEnd(line) ? line + end : line)).join('');
 }
 
 class TextDiff extends HTMLElement {
@@ -44,7 +59,7 @@ class TextDiff extends HTMLElement {
 customElements.define('text-diff', TextDiff);
 
 /** @param {Sides} sides @param {HTMLElement} host */
-function show({before, after, beforeLabel, afterLabel}, host) {
+function show({before, after, beforeLabel, afterLabel, picked}, host) {
   const [a, b] = [linesOf(before), linesOf(after)];
   const [left, right] = [maskedLines(before), maskedLines(after)];
   const pairs = align(a, b);
@@ -67,6 +82,18 @@ function show({before, after, beforeLabel, afterLabel}, host) {
       'fold',
     );
 
+  /** @param {number} at @param {[number, number]} pair */
+  function checkbox(at, [i, j]) {
+    if (!picked) return nothing;
+    const toggle = () => {
+      if (!picked.delete(at)) picked.add(at);
+      draw();
+      redraw();
+    };
+    const label = t('compare.pick', (i < 0 ? j : i) + 1);
+    return html`<input type="checkbox" aria-label=${label} .checked=${picked.has(at)} @change=${toggle} />`;
+  }
+
   function draw() {
     const rows = [];
     let at = 0;
@@ -76,7 +103,7 @@ function show({before, after, beforeLabel, afterLabel}, host) {
       at = Math.max(from + 1, next < 0 ? pairs.length : next);
       rows.push(
         at === from + 1
-          ? row(pair, a[pair[0]] === b[pair[1]], left.lines[pair[0]], right.lines[pair[1]])
+          ? row(pair, a[pair[0]] === b[pair[1]], left.lines[pair[0]], right.lines[pair[1]], checkbox(from, pair))
           : more(t('equalLines', at - from), () => open.fill(1, from, from + ROWS)),
       );
     }
@@ -96,8 +123,9 @@ function show({before, after, beforeLabel, afterLabel}, host) {
   draw();
 }
 
-/** @param {[number, number]} pair @param {boolean} same Masked lines may only look so. @param {string} [left] @param {string} [right] */
-function row([i, j], same, left, right) {
+/** @param {[number, number]} pair @param {boolean} same Masked lines may only look so. @param {string} [left] @param {string} [right]
+ * @param {unknown} [checkbox] */
+function row([i, j], same, left, right, checkbox) {
   if (same) {
     const [old, fresh] = [left, right].map(line => clipped({text: withoutEnd(line), changed: false}));
     return html`<div class="same">
@@ -107,7 +135,7 @@ function row([i, j], same, left, right) {
   }
   const [old, fresh] = differences(left, right);
   return html`<div>
-    ${left === undefined ? html`<span></span>` : html`<del><i>${i + 1} −</i><code>${old}</code></del>`}
+    ${checkbox} ${left === undefined ? html`<span></span>` : html`<del><i>${i + 1} −</i><code>${old}</code></del>`}
     ${right === undefined ? html`<span></span>` : html`<ins><i>${j + 1} +</i><code>${fresh}</code></ins>`}
   </div>`;
 }

@@ -2,15 +2,19 @@
 /** @import {Entry} from '../types/entry.js' */
 /** @import {Comparison, Name, State} from '../types/entries.js' */
 import {propose} from '../action.js';
+import {send} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {once, refresh} from '../live.js';
 import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {comparison} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
-import {ABSENT, audience, configPermission, entryKey, guard, republish} from '../parts/editor.js';
+import {merged} from '../parts/diff.js';
+import {ABSENT, audience, configPermission, dataKeyOf, entryKey, guard} from '../parts/editor.js';
+import {isCiphertext, messageField, republish} from '../parts/editor.js';
 import {PAGE_SIZE, entryCount, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
-import {chosenNamespace, here, link, route} from '../route.js';
+import {formatOf, hasSyntaxCheck} from '../parts/formats.js';
+import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {badge, button, card, choice, command, filter, filters, heading, icon} from '../ui.js';
 import {linkButton, loaded, notice, pager, table} from '../ui.js';
@@ -134,50 +138,102 @@ function read(name, namespaceId) {
 /** @param {Side} side */
 const stored = side => (side.id ? /** @type {Entry} */ (side) : null);
 
-/** @param {Side} before @param {Side} after */
-const diff = (before, after) =>
-  comparison(stored(before), stored(after), namespaceName(before.namespaceId), namespaceName(after.namespaceId));
+/** The selected differences. Other texts clear them. */
+let selection = {of: '', rows: /** @type {Set<number>} */ (new Set())};
+
+/** Returns nothing if the texts cannot be merged. @param {Side} mine @param {Side} theirs */
+function pickedRows(mine, theirs) {
+  const of = JSON.stringify([mine.id, mine.md5, theirs.id, theirs.md5]);
+  if (selection.of !== of) selection = {of, rows: new Set()};
+  const both = [mine, theirs];
+  const mergeable = both.every(side => side.id && !isCiphertext(side)) && mine.content !== theirs.content;
+  return mergeable && both.some(mayChange) ? selection.rows : undefined;
+}
 
 /** @param {Side} mine @param {Side} theirs */
 function sides(mine, theirs) {
   if (!mine.id && !theirs.id) return notice('plain', t('compare.neither'));
-  const fields = /** @type {const} */ (['content', 'type', 'desc', 'configTags', 'appName', 'encryptedDataKey']);
-  const equal = fields.every(field => mine[field] === theirs[field]);
+  const fields = /** @type {const} */ (['content', 'type', 'desc', 'configTags', 'appName']);
+  const equal = fields.every(field => mine[field] === theirs[field]) && dataKeyOf(mine) === dataKeyOf(theirs);
   const inBoth = equal ? 'equal' : 'different';
   const state = mine.id && theirs.id ? inBoth : mine.id ? 'onlyHere' : 'onlyThere';
+  const picked = pickedRows(mine, theirs);
   /** @param {Side} source @param {Side} target */
-  const offer = (source, target) =>
-    source.id && !equal && mayChange(target)
-      ? button([icon('copy'), t('compare.copyTo', namespaceName(target.namespaceId))], () => copy(source, target))
-      : nothing;
+  function offer(source, target) {
+    if (!source.id || equal || !mayChange(target)) return nothing;
+    const into = namespaceName(target.namespaceId);
+    return picked?.size
+      ? button([icon('copy'), t('compare.copyPicked', into, picked.size)], () =>
+          merge(merged(mine.content ?? '', theirs.content ?? '', picked, target === theirs), target),
+        )
+      : button([icon('copy'), t('compare.copyTo', into)], () =>
+          copy(source, target, () => html`<p>${t(target.id ? 'compare.replaces' : 'compare.creates', into)}</p>`),
+        );
+  }
   /** @param {Side} side */
   const open = side =>
     side.id ? linkButton(t('compare.open', namespaceName(side.namespaceId)), link('entry', entryKey(side))) : nothing;
   return [
-    card(stateName(state, mine.namespaceId, theirs.namespaceId), diff(mine, theirs), [
-      offer(mine, theirs),
-      offer(theirs, mine),
-    ]),
+    card(
+      stateName(state, mine.namespaceId, theirs.namespaceId),
+      [
+        comparison(
+          stored(mine),
+          stored(theirs),
+          namespaceName(mine.namespaceId),
+          namespaceName(theirs.namespaceId),
+          picked,
+        ),
+        picked ? html`<p class="footnote">${t('compare.pickHint')}</p>` : nothing,
+      ],
+      [offer(mine, theirs), offer(theirs, mine)],
+    ),
     html`<div class="tools">${open(mine)}${open(theirs)}</div>`,
   ];
 }
 
-/** Writes the text that the user sees, and only over the entry that the user sees. @param {Side} source @param {Side} target */
-function copy(source, target) {
+/** Lines of two well-formed texts may make a malformed one. @param {string} content @param {Side} target */
+function merge(content, target) {
+  const type = formatOf(target.type ?? '', target.dataId ?? '');
+  /** @type {Result<any>} */
+  let syntax = {};
+  const checked = hasSyntaxCheck(type) && content.trim();
+  if (checked) {
+    void send({method: 'POST', path: 'admin/cs/config/syntax', params: {type, content}}).then(result => {
+      syntax = result;
+      redraw();
+    });
+  }
+  copy({...target, content}, target, () => [
+    html`<p>${t('compare.merges', namespaceName(target.namespaceId))}</p>`,
+    checked
+      ? loaded(syntax, ({valid, line, column, message}) =>
+          valid ? nothing : notice('bad', `${t('syntaxErrorAt', line, column)} ${message}`),
+        )
+      : nothing,
+  ]);
+}
+
+/**
+ * Writes the text that the user sees, and only over the entry that the user sees.
+ * @param {Side} source @param {Side} target @param {() => unknown} lead
+ */
+function copy(source, target, lead) {
   const entry = /** @type {Entry} */ ({...source, namespaceId: target.namespaceId});
   const into = namespaceName(target.namespaceId);
   const call = republish(entry, target.md5 ?? ABSENT);
   const clearAppName = target.appName && !source.appName ? true : undefined;
   propose({
     title: t('compare.copyTo', into),
-    subject: source.dataId,
+    subject: nameKey(entry),
     need: configPermission('operate', target),
     guard: guard(entry, stored(target)),
+    fields: [messageField()],
     effect: () => [
-      html`<p>${t(target.id ? 'compare.replaces' : 'compare.creates', into)}</p>`,
+      lead(),
       comparison(stored(target), entry, t('compare.now', into), t('compare.afterwards')),
       audience(entry),
     ],
-    calls: () => ({...call, params: {...call.params, clearAppName}}),
+    calls: ({message}) => ({...call, params: {...call.params, clearAppName, message}}),
   });
 }

@@ -34,7 +34,7 @@ export function view() {
       linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
     ]),
     configurationTabs(),
-    route().params.namespaceId ? nothing : otherNamespaces(namespaceId),
+    namespaceId === 'public' ? otherNamespaces(namespaceId) : nothing,
     may('discover', 'configuration', {namespaceId}) ? list(namespaceId) : openByName(namespaceId),
   ];
 }

@@ -87,6 +87,40 @@ class EntriesIT extends BrowserSuite {
     }
 
     @Test
+    void selectedLinesAreCopiedInEitherDirection() {
+        entries.publish("stage", "G/a.yaml", "db: stage\npool: 20\nx: 1\nlast: 1\nnew: 1", "");
+        entries.publish("live", "G/a.yaml", "db: live\npool: 10\nx: 1\nlast: 1", "&desc=kept");
+        tab.go("compare?namespaceId=stage&other=live&groupName=G&dataId=a.yaml");
+
+        page.getByLabel("difference in line 2").check();
+        page.getByLabel("difference in line 5").check();
+        tab.click("Copy 2 selected to live").confirm().sees("Done: Copy to live");
+
+        assertThat(entries.field("live", "G/a.yaml", "content")).isEqualTo("db: live\npool: 20\nx: 1\nlast: 1\nnew: 1");
+        assertThat(entries.field("live", "G/a.yaml", "desc")).isEqualTo("kept");
+        assertThat(page.locator("text-diff input")).hasCount(1);
+        page.getByLabel("difference in line 1").check();
+        tab.click("Copy 1 selected to stage").confirm().sees("Done: Copy to stage");
+        assertThat(entries.field("stage", "G/a.yaml", "content")).startsWith("db: live\n");
+    }
+
+    @Test
+    void aMalformedTextIsImportedOnlyOnRequest() throws IOException {
+        tab.go("import?namespaceId=broken");
+        upload(tab, Entries.zip("G/bad.yaml", "a: [1, 2"));
+        tab.seesRow("bad.yaml", "Line 1").click("Import…").sees("Creates 1 entry");
+        assertThat(page.locator("dialog .primary")).isDisabled();
+
+        page.getByLabel("Import despite the syntax errors").check();
+
+        tab.confirm()
+                .sees("The import is complete")
+                .go("configuration")
+                .click("broken 1")
+                .seesRow("bad.yaml", "yaml");
+    }
+
+    @Test
     void aUserOfOneNamespaceSearchesClonesAndDeletesAllThatMatch() throws IOException {
         api.reader("team", "team:*:config/*");
         api.call("POST", "auth/permission?action=w&role=team&resource=team:*:config/*");

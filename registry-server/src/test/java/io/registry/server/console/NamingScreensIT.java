@@ -68,6 +68,26 @@ class NamingScreensIT extends BrowserSuite {
 
     @Test
     @Tag("long")
+    void aServiceThatIsDownStaysListedUntilItIsDeleted() throws IOException {
+        try (Application consumer = Application.connect(api, "shop", "127.46.0.2")) {
+            api.register("vanished", "127.46.0.1", "");
+            consumer.subscribe("vanished", "");
+            tab.go("address?hosts=127.46.").seesRow("127.46.0.1", "vanished");
+            api.remove("vanished", "127.46.0.1");
+            api.await("admin/ns/catalog?search=vanished&state=down", "subscriptions", "1");
+
+            tab.go("now?all=true").sees("vanished has lost all its instances");
+            tab.go("services?state=down").seesRow("vanished", "Down").click("vanished");
+            tab.sees("No instance has served since").checkAccessibility("en-outage");
+            tab.click("Delete service").confirm().sees("Done: Delete service");
+
+            api.await("admin/ns/catalog?search=vanished", "serviceName");
+            tab.page().waitForCondition(() -> tab.page().locator(".toast").count() == 0);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void editsLeaveTheThresholdOffAndTheHealthAsItIsNow() {
         String instance = "?serviceName=legacy&ip=127.0.6.1&port=80";
         String detail = "admin/ns/catalog/service?serviceName=legacy";
