@@ -123,6 +123,8 @@ final class Joining {
                         member.raft(), RaftPortMessages.ADD, self.http().getBytes(StandardCharsets.UTF_8));
                 if (outcome.code().isEmpty()) {
                     LOG.info("joined the Raft group as a new member");
+                    // The own log may not have applied the change by the next check.
+                    var unused = group.fetchMembers();
                     return;
                 }
                 if (!outcome.notTaken()) {
