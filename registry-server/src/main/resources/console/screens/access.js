@@ -4,6 +4,7 @@ import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {eventTable} from '../parts/events.js';
+import {sources} from '../parts/login-sources.js';
 import {permissions} from '../parts/permissions.js';
 import {tokens} from '../parts/tokens.js';
 import {roles, userPage, users} from '../parts/users.js';
@@ -26,7 +27,7 @@ import {
   tabs,
 } from '../ui.js';
 
-const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, keys}));
+const TABS = new Map(Object.entries({denied, users, roles, permissions, tokens, sources, keys}));
 const need = () => t('administrator');
 const roleField = () => ({name: 'role', label: t('role')});
 

@@ -1,25 +1,58 @@
 /** @import {Failure} from '../types.js' */
 import {send} from '../api.js';
 import {html, nothing} from '../lit.js';
-import {here, redraw} from '../route.js';
+import {once} from '../live.js';
+import {here, redraw, route} from '../route.js';
 import {startSession} from '../session.js';
 import {t} from '../text.js';
-import {heading} from '../ui.js';
+import {button, heading, loaded} from '../ui.js';
+
+/** Keeps the link that was open while the browser is at the OpenID provider. */
+const RETURN = 'registry.return';
 
 /** @type {Failure | undefined} */
 let failure;
+let byProvider = false;
+let collecting = false;
 
 addEventListener('session', () => (failure = undefined));
 
 export function view() {
-  const error = failure && ({0: t('noAnswer'), 403: t('wrongLogin')}[failure.status] ?? failure.message);
+  if (route().params.login === 'oidc') {
+    if (!collecting) void collect();
+    return loaded({}, () => nothing);
+  }
+  const provider = once('../v1/auth/oidc/config').data?.loginUrl;
   return html`<form class="card login" @submit=${logIn}>
-    ${heading(t('logIn'), t('loginLead'))}
+    ${heading(t('logIn'), t(provider ? 'ssoLead' : 'loginLead'))}
+    ${provider ? button(t('ssoSignIn'), () => leaveFor(provider), 'primary') : nothing}
     <label>${t('user')}<input name="username" autocomplete="username" required /></label>
     <label>${t('password')}<input name="password" type="password" autocomplete="current-password" required /></label>
-    ${error ? html`<div class="notice bad" role="alert">${error}</div>` : nothing}
-    <button class="primary">${t('logIn')}</button>
+    ${failure ? html`<div class="notice bad" role="alert">${explain(failure)}</div>` : nothing}
+    <button class=${provider ? '' : 'primary'}>${t('logIn')}</button>
   </form>`;
+}
+
+/** @param {Failure} failed */
+function explain({status, message}) {
+  if (!status) return t('noAnswer');
+  if (byProvider) return t('ssoFailed', message);
+  return {403: t('wrongLogin'), 503: t('loginUnavailable', message)}[status] ?? message;
+}
+
+/** @param {string} url */
+function leaveFor(url) {
+  sessionStorage.setItem(RETURN, here({login: true}));
+  location.assign(url);
+}
+
+async function collect() {
+  collecting = byProvider = true;
+  const result = await send({method: 'POST', path: '../v1/auth/oidc/session', params: {}});
+  history.replaceState(null, '', sessionStorage.getItem(RETURN) ?? here({login: true}));
+  sessionStorage.removeItem(RETURN);
+  collecting = false;
+  finish(result);
 }
 
 /** @param {Event} event */
@@ -28,6 +61,12 @@ async function logIn(event) {
   const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
   const params = {username: String(form.get('username')).trim(), password: String(form.get('password'))};
   const result = await send({method: 'POST', path: 'auth/user/login', params});
+  byProvider = false;
+  finish(result);
+}
+
+/** @param {import('../types.js').Result<any>} result */
+function finish(result) {
   failure = result.failure;
   if (failure) return redraw();
   history.replaceState(null, '', here({login: undefined}));

@@ -144,6 +144,7 @@ class ConsoleIT extends BrowserSuite {
                     "access?tab=users",
                     "access?tab=roles",
                     "access?tab=permissions",
+                    "access?tab=sources",
                     "access?tab=keys",
                     "address?ip=127.0.1.1");
             for (String screen : screens) {

@@ -41,11 +41,13 @@ public final class Tab implements AutoCloseable {
 
     private final Page page;
     private final String root;
+    private final List<String> sites = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
 
     Tab(Page page, String root, String screen) {
         this.page = page;
         this.root = root;
+        sites.add(root);
         page.onPageError(errors::add);
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") && !message.text().startsWith("Failed to load resource")) {
@@ -53,7 +55,7 @@ public final class Tab implements AutoCloseable {
             }
         });
         page.onRequest(request -> {
-            if (!request.url().startsWith(root)) {
+            if (sites.stream().noneMatch(request.url()::startsWith)) {
                 errors.add("request to " + request.url());
             }
         });
@@ -62,6 +64,12 @@ public final class Tab implements AutoCloseable {
 
     public Page page() {
         return page;
+    }
+
+    /** Permits requests to another site. */
+    Tab allowing(String site) {
+        sites.add(site);
+        return this;
     }
 
     /** Opens another tab of the same browser profile. */

@@ -39,8 +39,14 @@ public final class TestProvider implements AutoCloseable {
     private final List<OAuth2HttpRequest> requests = new CopyOnWriteArrayList<>();
     private final MockOAuth2Server server;
     private final CutProxy proxy;
+    private final String address;
 
     public TestProvider() {
+        this(InetAddress.getLoopbackAddress());
+    }
+
+    /** On another address than 127.0.0.1, callers bypass the proxy. */
+    public TestProvider(InetAddress host) {
         server = new MockOAuth2Server(
                 new OAuth2Config(false, null, null, false, new OAuth2TokenProvider(keys)), new Route() {
                     @Override
@@ -58,8 +64,10 @@ public final class TestProvider implements AutoCloseable {
                                 null);
                     }
                 });
-        server.start(InetAddress.getLoopbackAddress(), Ports.free());
-        proxy = CutProxy.to(server.baseUrl().port());
+        int port = Ports.free();
+        server.start(host, port);
+        proxy = CutProxy.to(port);
+        address = host.equals(InetAddress.getLoopbackAddress()) ? proxy.address() : host.getHostAddress() + ":" + port;
     }
 
     private static String endpoint(OAuth2HttpRequest request) {
@@ -67,7 +75,7 @@ public final class TestProvider implements AutoCloseable {
     }
 
     public String issuer() {
-        return "http://" + proxy.address() + "/" + REALM;
+        return "http://" + address + "/" + REALM;
     }
 
     public CutProxy network() {
