@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.PersistentStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Turns what the {@link LoginSource}s confirm into callers. A login stores the user with the roles of their groups. A
  * bearer token stores nothing and carries its own roles, so it needs no leader, and an old one cannot bring a role back.
  *
- * <p><b>Threading</b>: thread-safe. Sources are added before the ports open.
+ * <p><b>Threading</b>: thread-safe. Sources are added before the node serves.
  */
 public final class ExternalLogins {
 
@@ -77,7 +78,10 @@ public final class ExternalLogins {
     }
 
     public List<LoginSource.Status> statuses() {
-        return sources.stream().map(LoginSource::status).toList();
+        return sources.stream()
+                .map(LoginSource::status)
+                .sorted(Comparator.comparing(LoginSource.Status::name))
+                .toList();
     }
 
     public GroupRoles groupRoles() {

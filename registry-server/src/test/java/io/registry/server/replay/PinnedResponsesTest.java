@@ -43,6 +43,13 @@ class PinnedResponsesTest {
             "DELETE /v3/admin/core/cluster/member",
             "POST /v3/admin/core/cluster/distro/service/repair");
 
+    /** {@code CompanyLoginTest} has their successful calls. */
+    private static final Set<String> NEED_A_LOGIN_SOURCE = Set.of(
+            "POST /v3/auth/ldap/test",
+            "GET /v1/auth/oidc/login",
+            "GET /v1/auth/oidc/callback",
+            "POST /v1/auth/oidc/session");
+
     private static final int EXCERPT_BEFORE = 60;
     private static final int EXCERPT_AFTER = 140;
 
@@ -81,7 +88,9 @@ class PinnedResponsesTest {
                     .filter(each -> pattern.matcher(each.route()).matches())
                     .toList();
             String success = row.endsWith(" 501") ? "501" : "200|204|302";
-            if (!NEED_A_CLUSTER.contains(route) && calls.stream().noneMatch(each -> hasStatus(each, success))) {
+            if (!NEED_A_CLUSTER.contains(route)
+                    && !NEED_A_LOGIN_SOURCE.contains(route)
+                    && calls.stream().noneMatch(each -> hasStatus(each, success))) {
                 gaps.add(route + ": no successful call");
             }
             if (calls.stream().allMatch(Exchange::hasParameters)) {

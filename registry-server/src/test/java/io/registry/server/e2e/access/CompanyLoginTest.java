@@ -317,12 +317,11 @@ class CompanyLoginTest {
                 token(byProvider("7", "gina", "dev")))) {
             assertThat(at.register(token).resultCode()).isEqualTo(200);
             assertAnswer(at.list(token), 200, "");
-            assertAnswer(at.as(token, "DELETE", "/eureka/apps/ORDERS/absent"), 404, "");
+            assertAnswer(at.registerByEureka(token), 204, "");
         }
         for (String token : refused) {
             assertAnswer(at.list(token), 403, "");
-            assertThat(at.as(token, "DELETE", "/eureka/apps/ORDERS/absent").statusCode())
-                    .isIn(401, 403);
+            assertThat(at.registerByEureka(token).statusCode()).isIn(401, 403);
             // While the keys are loaded again, gRPC asks for a retry.
             Await.until("gRPC refuses", SOON, () -> {
                 Message answer = at.register(token);

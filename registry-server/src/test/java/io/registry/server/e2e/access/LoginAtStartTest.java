@@ -2,9 +2,11 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -18,8 +20,10 @@ import org.junit.jupiter.api.Test;
 class LoginAtStartTest {
 
     @Test
-    void aCorrectPasswordIsNeverDenied() {
-        try (TestServer server = TestServer.start("--registry.access.mode=required")) {
+    void aCorrectPasswordIsNeverDeniedOrTakenForADirectoryPassword() throws LDAPException {
+        try (TestDirectory directory = new TestDirectory();
+                TestServer server =
+                        TestServer.start(TestDirectory.options(directory.port(), "--registry.access.mode=required"))) {
             AdminHttp http = new AdminHttp(server);
             server.stop();
             server.deleteData();
@@ -31,6 +35,7 @@ class LoginAtStartTest {
                 assertThat(statuses).isSubsetOf(200, 503);
                 return statuses.equals(List.of(200, 200, 200));
             });
+            assertThat(directory.binds(TestDirectory.READER)).isZero();
         }
     }
 

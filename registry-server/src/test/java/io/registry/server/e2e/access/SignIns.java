@@ -2,6 +2,7 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestDirectory;
@@ -89,6 +90,15 @@ record SignIns(TestServer server) {
                     "orders", "type", "registerInstance", "instance", NamingClient.instance("127.0.0.9", 80));
             return client.connection().request("InstanceRequest", body, Map.of("accessToken", token));
         }
+    }
+
+    HttpResponse<String> registerByEureka(String token) {
+        String instance = """
+                {"instance":{"app":"TILL","hostName":"127.0.0.9","ipAddr":"127.0.0.9","port":{"$":80,"@enabled":"true"}}}""";
+        return new AdminHttp(server)
+                .anonymous(HttpRequest.newBuilder(server.url("/eureka/apps/TILL"))
+                        .headers("Authorization", "Bearer " + token, "Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(instance)));
     }
 
     static String cookie(HttpResponse<String> response) {
