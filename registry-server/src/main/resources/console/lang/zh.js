@@ -246,6 +246,7 @@ const texts = {
   removeExternalEffect: '其登录、API 令牌和手动分配的角色将失效。在身份源中禁用之前，该用户仍可再次登录。',
   deleteRoleEffect: '所有用户将失去该角色，其权限一并删除。无法撤销。',
   nowVisibleLead: '集群，以及你有权读取的服务和配置。',
+  addressVisibleLead: '仅显示你有权读取的服务，该主机上可能还有其他服务。',
   visibleWell: '没有节点报告与你的服务有关的问题。',
   drainNeedsAll: '摘流影响所有命名空间，需要对全部命名空间的 operate 权限。你可以在此下线自己的实例。',
   yourAccount: '我的账号',

@@ -102,6 +102,8 @@ function resource(pattern) {
 function remedy(row) {
   if (row.granted) return badge('good', t('granted'));
   if (!row.denial.user) return t('giveLogin');
+  // The report names only read-only tokens, and no user's name has a blank.
+  if (row.denial.user.includes(' ')) return t('onlyReading');
   return row.denial.action ? button(t('grant'), () => grant(row)) : t('lacks', row.denial.user, need());
 }
 

@@ -49,7 +49,12 @@ export function view() {
     mayDrain ? button(t('drain'), () => drain(name, target), 'danger') : nothing,
   ];
   return [
-    heading(name ?? t('address'), t('addressLead'), tools, name ? [[t('address'), link('address')]] : undefined),
+    heading(
+      name ?? t('address'),
+      t(visible ? 'addressVisibleLead' : 'addressLead'),
+      tools,
+      name ? [[t('address'), link('address')]] : undefined,
+    ),
     clientId ? nothing : filters(filter('ip', t('ipOrHost'), '10.0.0.7'), filter('port', t('port'), t('all'))),
     drains && (!name || drains.data?.totalCount)
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))

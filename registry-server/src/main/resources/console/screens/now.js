@@ -27,7 +27,7 @@ export function view() {
     heading(t('now'), t(scope.visible ? 'nowVisibleLead' : 'nowLead')),
     loaded(summary, data => [
       tiles(data, problems.data),
-      !scope.visible && isUnused(data) ? firstStep() : trend(data.activity),
+      scope.visible ? nothing : isUnused(data) ? firstStep() : trend(data.activity),
     ]),
     loaded(problems, problemCard),
     drains ? notice('warn', [t('activeDrains', drains), linkButton(t('show'), link('address'))]) : nothing,

@@ -60,7 +60,13 @@ public final class DenialReport {
 
     public void add(Principal caller, String address, Rule rule, Resource resource, String why) {
         all.increment();
-        Denial denial = new Denial(caller.name(), address, rule, truncate(resource), withoutWaitTime(why));
+        // What a read-only token is denied, its user may well be allowed.
+        Denial denial = new Denial(
+                caller.isReadOnly() ? caller.label() : caller.name(),
+                address,
+                rule,
+                truncate(resource),
+                withoutWaitTime(why));
         Counter counter = entries.get(denial);
         if (counter == null) {
             if (entries.size() >= ENTRIES_MAX) {

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,16 +102,24 @@ public final class TokenOperator {
     }
 
     /** Revokes the token that fits; fails with {@code NOT_FOUND} if none does. */
-    public CompletionStage<CommandResult> revoke(String description, Predicate<ApiToken> which) {
+    public CompletionStage<@Nullable Void> revoke(String description, Predicate<ApiToken> which) {
         return log.whenCurrent(() -> {
             ApiToken token = store.state().accounts().tokens().values().stream()
                     .filter(which)
                     .findAny()
-                    .orElseThrow(() -> new RegistryException(
-                            ErrorCode.NOT_FOUND,
-                            "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)"));
-            return log.propose(new PersistentCommand.RevokeToken(token.id()));
+                    .orElseThrow(() -> notFound(description));
+            return log.propose(new PersistentCommand.RevokeToken(token.id())).thenAccept(result -> {
+                if (result == CommandResult.ABSENT) {
+                    throw notFound(description);
+                }
+            });
         });
+    }
+
+    private static RegistryException notFound(String description) {
+        return new RegistryException(
+                ErrorCode.NOT_FOUND,
+                "API token: " + UntrustedText.truncate(description) + " (expected: one that is listed)");
     }
 
     /** Returns the last use on any member, or 0. One on another member may show ten minutes too early. */

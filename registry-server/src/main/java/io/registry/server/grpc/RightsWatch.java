@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes connections whose user was deleted or lost a permission in use, or whose API token has ended.
- * Instances, subscriptions, listeners and
- * watches last as long as their connection and are authorized only once. The client may reconnect with its remaining
- * permissions. A changed password or an expired login closes nothing, because that would take running applications down.
+ * Instances, subscriptions, listeners and watches last as long as their connection and are authorized only once. The
+ * client may reconnect with its remaining permissions. A changed password or an expired login closes nothing, because
+ * that would take running applications down.
  *
  * <p>A round looks only at API tokens. After accounts change, every connection is checked twice.
  *

@@ -161,6 +161,7 @@ class AccessCallsTest {
     }
 
     @Test
+    @Tag("long")
     void aRevocationEndsTheConnectionsAndStreamsOfALoginWithTheToken() {
         AdminApi login = admin.as("nacos", token(admin, "name=open"));
         try (NamingClient client = NamingClient.on(server.port());
