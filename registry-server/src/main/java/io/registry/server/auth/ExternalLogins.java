@@ -8,7 +8,6 @@ import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.PersistentStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Turns what the {@link LoginSource}s confirm into callers. A login stores the user with the roles of their groups. A
  * bearer token stores nothing and carries its own roles, so it needs no leader, and an old one cannot bring a role back.
  *
- * <p><b>Threading</b>: thread-safe. Sources are added before the node serves.
+ * <p><b>Threading</b>: thread-safe. Sources are added before the ports open.
  */
 public final class ExternalLogins {
 
@@ -40,6 +40,7 @@ public final class ExternalLogins {
     private final PersistentStore store;
     private final ExternalUsers users;
     private final Supplier<CompletionStage<?>> catchUp;
+    private final BooleanSupplier starting;
     private final GroupRoles groupRoles;
     private final Duration sessionLife;
     private final List<LoginSource> sources = new CopyOnWriteArrayList<>();
@@ -54,11 +55,13 @@ public final class ExternalLogins {
             PersistentStore store,
             ExternalUsers users,
             Supplier<CompletionStage<?>> catchUp,
+            BooleanSupplier starting,
             GroupRoles groupRoles,
             Duration sessionLife) {
         this.store = store;
         this.users = users;
         this.catchUp = catchUp;
+        this.starting = starting;
         this.groupRoles = groupRoles;
         this.sessionLife = sessionLife;
     }
@@ -78,10 +81,7 @@ public final class ExternalLogins {
     }
 
     public List<LoginSource.Status> statuses() {
-        return sources.stream()
-                .map(LoginSource::status)
-                .sorted(Comparator.comparing(LoginSource.Status::name))
-                .toList();
+        return sources.stream().map(LoginSource::status).toList();
     }
 
     public GroupRoles groupRoles() {
@@ -93,9 +93,10 @@ public final class ExternalLogins {
         return sessionLife;
     }
 
+    /** Returns none during the start: local users look unknown then, and their passwords must not leave. */
     @Nullable
     LoginSource passwordSource() {
-        return passwordSource;
+        return starting.getAsBoolean() ? null : passwordSource;
     }
 
     /**

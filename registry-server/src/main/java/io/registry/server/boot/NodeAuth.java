@@ -28,6 +28,7 @@ import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.settings.AccessSettings;
 import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 
 /** The parts of a node that authenticate and authorize callers. */
 record NodeAuth(
@@ -54,17 +55,19 @@ record NodeAuth(
         Tokens tokens = new Tokens(store, settings.keys(), settings.tokenLife(), clock::wallMillis);
         ExternalUsers externalUsers = new ExternalUsers(log, store, secrets);
         GroupRoles groupRoles = settings.sources().groupRoles();
+        BooleanSupplier isStarting = () -> local.readiness().phase() == Readiness.Phase.STARTING;
         ExternalLogins external = new ExternalLogins(
                 store,
                 externalUsers,
                 new ClusterCatchUp(state.members(), log)::run,
+                isStarting,
                 groupRoles,
                 settings.sources().sessionLife());
         Logins logins = new Logins(store, passwords, tokens, external, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);
         Authenticator authenticator = credentials -> {
             // Read first: the start may end while a password is compared.
-            boolean starting = local.readiness().phase() == Readiness.Phase.STARTING;
+            boolean starting = isStarting.getAsBoolean();
             Authenticator.Identity identity = logins.identify(credentials);
             if (identity.problem() != null && starting) {
                 // Users and keys may not be loaded yet, and clients take a 403 as final.

@@ -3,6 +3,7 @@ package io.registry.server.ldap;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
+import io.registry.server.auth.GroupRoles;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Access;
@@ -26,17 +27,12 @@ public final class LdapFeature implements Feature {
     private record LdapReport(boolean ok, List<LdapConnection.Step> steps) {}
 
     private final @Nullable Directory directory;
-    private final ExternalLogins logins;
+    private final GroupRoles roles;
 
     /** {@code config} is null while LDAP is off. */
     public LdapFeature(NodeContext node, @Nullable LdapConfig config, ExternalLogins logins) {
         this.directory = config == null ? null : new Directory(config, node.nanos());
-        this.logins = logins;
-    }
-
-    /** Not earlier: until the local users are loaded, their passwords would go to the directory. */
-    @Override
-    public void beforeServing() {
+        this.roles = logins.groupRoles();
         if (directory != null) {
             logins.add(directory);
         }
@@ -72,7 +68,7 @@ public final class LdapFeature implements Feature {
         if (user == null && password != null) {
             throw PASSWORD.refusal("***", "only together with username");
         }
-        List<LdapConnection.Step> steps = directory.test(user, password, logins.groupRoles());
+        List<LdapConnection.Step> steps = directory.test(user, password, roles);
         return RecordJson.success(new LdapReport(steps.stream().allMatch(LdapConnection.Step::ok), steps));
     }
 }

@@ -44,6 +44,7 @@ class LoginsTest {
             store,
             new ExternalUsers(new LateLog(store), store, secrets),
             () -> CompletableFuture.completedFuture(true),
+            () -> false,
             new GroupRoles(List.of()),
             Duration.ofHours(1));
     private Logins logins;
