@@ -6,7 +6,7 @@ ARG BASE=debian:bookworm-slim
 
 FROM $JDK AS runtime
 # Java SE, what the server uses of the JDK, and what operators and their monitoring agents need.
-RUN jlink --output /runtime --no-header-files --no-man-pages \
+RUN jlink --output /runtime --no-header-files --no-man-pages --strip-java-debug-attributes \
     --add-modules java.se,jdk.charsets,jdk.management,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs \
     --add-modules jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.jfr,jdk.management.agent,jdk.management.jfr \
  && /runtime/bin/java -Xshare:dump
@@ -14,13 +14,19 @@ RUN jlink --output /runtime --no-header-files --no-man-pages \
 FROM $JDK AS application
 WORKDIR /build
 COPY registry-server/target/registry-server.jar .
-# Unpacked, as the class archive needs it. Netty's native libraries too: a tmpfs usually forbids running them from it.
+# Unpacked, as the class archive needs it.
 RUN java -Djarmode=tools -jar registry-server.jar extract --destination app \
  && jar -xf registry-server.jar META-INF/LICENSE META-INF/THIRD-PARTY-NOTICES.txt \
- && mv META-INF/* app \
- && jar -xf app/lib/grpc-netty-shaded-*.jar META-INF/native \
- && mkdir native \
- && find META-INF/native -name "*_$(uname -m | sed s/aarch64/aarch_64/).so" -exec mv {} native \;
+ && mv META-INF/* app
+WORKDIR /build/netty
+# Of Netty's native libraries, those of this platform are installed. Otherwise it would load them from a temporary
+# directory, which a tmpfs usually forbids.
+RUN netty=$(ls ../app/lib/grpc-netty-shaded-*.jar) \
+ && jar -xf "$netty" \
+ && mkdir ../native \
+ && find META-INF/native -name "*_$(uname -m | sed s/aarch64/aarch_64/).so" -exec mv {} ../native \; \
+ && rm -r META-INF/native \
+ && jar --create --no-manifest --no-compress --file "$netty" .
 
 FROM $BASE
 # The operator of Nacos waits for the members with ping. Health checks of its compose files, and bin/resize, use curl.

@@ -6,6 +6,10 @@ x-node: &node
   # No host has this name, so nothing can be pulled in place of the image that node1 builds.
   image: registry.invalid/registry-server
   pull_policy: never
+  read_only: true
+  # For jcmd; the server runs without it.
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
   restart: unless-stopped
   # Longer than an orderly stop takes.
   stop_grace_period: 40s

@@ -114,7 +114,7 @@ class ImageIT {
         writeAgent(tmp.resolve("agent.jar"));
         variables.put(
                 "JAVA_TOOL_OPTIONS",
-                "-javaagent:/tmp/agent.jar -XX:StartFlightRecording -XX:+UseSerialGC -Xlog:class+load:file=/tmp/loaded");
+                "-javaagent:/tmp/agent.jar -XX:StartFlightRecording=name=test -XX:+UseSerialGC -Xlog:class+load:file=/tmp/loaded");
 
         Process container = serve();
 
