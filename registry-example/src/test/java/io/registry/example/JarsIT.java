@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,21 @@ class JarsIT {
     @Test
     void theServerHasVersionAndLicence() throws IOException {
         assertVersionAndLicence(Repository.root().resolve("registry-server/target/registry-server.jar"));
+    }
+
+    @Test
+    void jarsThatBundleLibrariesHaveTheirNotices() throws IOException {
+        for (String path : List.of(
+                "registry-server/target/registry-server.jar",
+                "registry-junit/target/registry-junit-" + VERSION + ".jar")) {
+            try (JarFile jar = new JarFile(Repository.root().resolve(path).toFile())) {
+                JarEntry notices = jar.getJarEntry("META-INF/THIRD-PARTY-NOTICES.txt");
+                assertThat(notices).as(path).isNotNull();
+                assertThat(jar.getInputStream(notices))
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("Apache Tomcat");
+            }
+        }
     }
 
     private static void assertVersionAndLicence(Path path) throws IOException {

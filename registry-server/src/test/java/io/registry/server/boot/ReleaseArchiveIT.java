@@ -11,11 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +102,33 @@ class ReleaseArchiveIT {
         String libraries = notices.substring(notices.indexOf("\n\n"), notices.indexOf("\n====="));
         assertThat(libraries.strip().split("\n\n", -1)).allMatch(library -> library.contains("\n    See "));
         assertThat(notices).contains("Harold Cooper", "The Prometheus Authors", "github.com/qos-ch/logback");
+    }
+
+    /** After an upgrade of Ratis, any further class here may need what {@code FinishJar} removes. */
+    @Test
+    void onlyTheTransportsOfRatisReferToWhatItsLibraryHasLost() throws IOException {
+        Map<String, String> classes = new HashMap<>();
+        try (ZipFile jar = new ZipFile(unpacked("registry-server.jar").toFile())) {
+            for (ZipEntry library : jar.stream()
+                    .filter(each -> each.getName().contains("/lib/ratis-"))
+                    .toList()) {
+                ZipInputStream in = new ZipInputStream(jar.getInputStream(library));
+                for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                    if (entry.getName().endsWith(".class")) {
+                        classes.put(entry.getName(), new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
+                    }
+                }
+            }
+        }
+        Pattern bundled = Pattern.compile("org/apache/ratis/thirdparty/io/[a-z0-9/]+/[A-Z]\\w*");
+
+        assertThat(classes.keySet())
+                .filteredOn(name -> bundled.matcher(classes.get(name))
+                        .results()
+                        .anyMatch(used -> !classes.containsKey(used.group() + ".class")))
+                .map(name -> name.replaceAll(".*/|[$.].*", ""))
+                .filteredOn(name -> !name.endsWith("Grpc"))
+                .containsOnly("NettyUtils", "TlsConf");
     }
 
     /** Otherwise root's umask could keep the server's user out of it. */
