@@ -101,6 +101,7 @@
     <install-plugin.version>3.1.4</install-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <source-plugin.version>3.3.1</source-plugin.version>
+    <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
   </properties>
 
