@@ -5,6 +5,7 @@ import io.registry.distro.DistroProtocol;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.Jitter;
+import io.registry.server.auth.CipherAes;
 import io.registry.server.core.Core;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.client.ClientData;
@@ -205,7 +206,7 @@ final class ReplicatedState {
                         ? new WellFormedTexts(
                                 base.clock()::nanos, base.threads().serial("registry-syntax"))
                         : ConfigOperator.TextCheck.NONE,
-                base.properties().cipherAes());
+                base.properties().cipherAes() ? new CipherAes() : null);
     }
 
     Core core() {

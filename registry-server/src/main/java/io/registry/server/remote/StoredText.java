@@ -1,6 +1,6 @@
 package io.registry.server.remote;
 
-import io.registry.server.core.config.CipherAes;
+import io.registry.server.auth.CipherAes;
 import io.registry.server.core.config.ConfigOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -17,11 +17,11 @@ public final class StoredText {
         if (dataKey.isEmpty() || md5.equals(ConfigOperator.md5(text))) {
             return text;
         }
-        CipherAes cipher = CipherAes.of(dataKey);
+        CipherAes cipher = new CipherAes();
+        String encrypted = cipher.isDataKey(dataKey) ? cipher.encrypt(dataKey, text) : null;
         if (md5.isEmpty()) {
-            return cipher == null || cipher.decrypt(text) != null ? text : cipher.encrypt(text);
+            return encrypted == null || cipher.decrypt(dataKey, text) != null ? text : encrypted;
         }
-        String encrypted = cipher == null ? null : cipher.encrypt(text);
         return encrypted != null && md5.equals(ConfigOperator.md5(encrypted)) ? encrypted : null;
     }
 }

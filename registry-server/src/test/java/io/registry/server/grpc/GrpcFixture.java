@@ -109,7 +109,7 @@ final class GrpcFixture {
                 () -> true,
                 new ConfigOperator.Limits(1_000, 1_000, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
                 ConfigOperator.TextCheck.NONE,
-                false);
+                null);
         return new ConfigRequests(configuration, core.configListeners, authorizer);
     }
 

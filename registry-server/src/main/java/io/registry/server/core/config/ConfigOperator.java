@@ -120,7 +120,7 @@ public final class ConfigOperator {
      *
      * @param ids supplies write ids that are unique in the cluster
      * @param complete whether this member has caught up with the Raft log
-     * @param cipherAes turns on the {@link Encryption}
+     * @param cipherAes null turns off the {@link Encryption}
      */
     public ConfigOperator(
             PersistentStore store,
@@ -130,7 +130,7 @@ public final class ConfigOperator {
             BooleanSupplier complete,
             Limits limits,
             TextCheck textCheck,
-            boolean cipherAes) {
+            @Nullable TextCipher cipherAes) {
         this.store = store;
         this.log = log;
         this.complete = complete;

@@ -3,7 +3,6 @@ package io.registry.server.core.config;
 import io.registry.server.core.config.ConfigOperator.Draft;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,14 +17,14 @@ public final class Encryption {
     private static final String PREFIX = "cipher-";
     private static final int CHECKSUMS_MAX = 10_000;
 
-    private final boolean on;
+    private final @Nullable TextCipher aes;
     private final int textBytesMax;
 
     /** By the MD5 and the key of the ciphertext, so that a poll does not decrypt it. */
     private final Map<String, String> plainMd5s = new ConcurrentHashMap<>();
 
-    Encryption(boolean on, int textBytesMax) {
-        this.on = on;
+    Encryption(@Nullable TextCipher aes, int textBytesMax) {
+        this.aes = aes;
         this.textBytesMax = textBytesMax;
     }
 
@@ -35,13 +34,12 @@ public final class Encryption {
     }
 
     private boolean covers(ConfigKey key) {
-        return on && "aes".equals(algorithm(key));
+        return aes != null && "aes".equals(algorithm(key));
     }
 
     /** Returns null if the entry is not encrypted, or this server cannot decrypt it. */
     public @Nullable String decrypt(ConfigKey key, ConfigEntry entry) {
-        CipherAes cipher = covers(key) ? CipherAes.of(entry.encryptedDataKey()) : null;
-        return cipher == null ? null : cipher.decrypt(entry.text());
+        return aes != null && covers(key) ? aes.decrypt(entry.encryptedDataKey(), entry.text()) : null;
     }
 
     /** Returns the decrypted text, or else the stored one. */
@@ -64,31 +62,28 @@ public final class Encryption {
     /** Encrypts a draft without a key, and checks one with a key. An unchanged text keeps its ciphertext, so no listener wakes. */
     Draft encrypt(ConfigKey key, Draft draft, @Nullable ConfigEntry before) {
         String text = draft.text();
-        if (!covers(key) || text == null || text.isBlank()) {
+        if (aes == null || !covers(key) || text == null || text.isBlank()) {
             return draft;
         }
         if (!draft.encryptedDataKey().isEmpty()) {
-            checkDecrypts(text, draft.encryptedDataKey());
+            checkDecrypts(aes, text, draft.encryptedDataKey());
             return draft;
         }
-        long bytes = CipherAes.encryptedBytes(text.getBytes(StandardCharsets.UTF_8).length);
-        if (bytes > textBytesMax) {
-            throw Drafts.invalid("content", bytes + " bytes once encrypted", "at most " + textBytesMax);
+        String dataKey =
+                before != null && text.equals(decrypt(key, before)) ? before.encryptedDataKey() : aes.newDataKey();
+        String encrypted = aes.encrypt(dataKey, text);
+        if (encrypted.length() > textBytesMax) {
+            throw Drafts.invalid("content", encrypted.length() + " bytes once encrypted", "at most " + textBytesMax);
         }
-        if (before != null && text.equals(decrypt(key, before))) {
-            return draft.withText(before.text(), before.encryptedDataKey());
-        }
-        CipherAes cipher = CipherAes.withNewKey();
-        return draft.withText(cipher.encrypt(text), cipher.dataKey());
+        return draft.withText(encrypted, dataKey);
     }
 
-    private static void checkDecrypts(String text, String dataKey) {
-        CipherAes cipher = CipherAes.of(dataKey);
-        if (cipher == null) {
+    private static void checkDecrypts(TextCipher cipher, String text, String dataKey) {
+        if (!cipher.isDataKey(dataKey)) {
             throw Drafts.invalid(
                     "encryptedDataKey", "malformed", "the Base64 of 32, 48 or 64 hexadecimal digits, or none");
         }
-        if (cipher.decrypt(text) == null) {
+        if (cipher.decrypt(dataKey, text) == null) {
             throw Drafts.invalid(
                     "content",
                     "not encrypted with this encryptedDataKey",

@@ -37,7 +37,7 @@ final class ConfigFixture {
             () -> complete.getAsBoolean(),
             new ConfigOperator.Limits(1_000, 3, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
             ConfigOperator.TextCheck.NONE,
-            false);
+            null);
     final ConfigPolls polls = pollsWithRoom(ROOM);
 
     ConfigFixture() {

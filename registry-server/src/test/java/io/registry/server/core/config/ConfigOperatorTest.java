@@ -232,7 +232,7 @@ class ConfigOperatorTest {
                 () -> true,
                 new ConfigOperator.Limits(2 << 20, 10, new HistoryOperator.Limits(30, Duration.ofHours(1), 1 << 20)),
                 ConfigOperator.TextCheck.NONE,
-                false);
+                null);
     }
 
     /** The log of a member that knows the committed level only once it has caught up. */
