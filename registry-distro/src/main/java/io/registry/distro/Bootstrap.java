@@ -26,6 +26,8 @@ final class Bootstrap<D> {
     private volatile boolean reloading;
     private boolean fromSettled;
     private long startMillis;
+    private long progressMillis;
+    private long leastLeft;
 
     Bootstrap(DistroConfig config, DistroClock clock) {
         this.clock = clock;
@@ -40,6 +42,8 @@ final class Bootstrap<D> {
 
     void start(long atMillis) {
         startMillis = atMillis;
+        progressMillis = atMillis;
+        leastLeft = Long.MAX_VALUE;
         pauseCount = clock.standstill().number();
     }
 
@@ -105,13 +109,24 @@ final class Bootstrap<D> {
         return all;
     }
 
+    /**
+     * Postpones the deadline while the first load advances, since its duration grows with the data. Only a new low
+     * counts, so a peer that keeps failing cannot postpone it for ever. A node that reloads has data to serve.
+     */
+    void leftToLoad(long left, long nowMillis) {
+        if (left < leastLeft && !reloading) {
+            leastLeft = left;
+            progressMillis = nowMillis;
+        }
+    }
+
     /** Makes the node ready if possible; returns true only on that transition. */
     boolean readyNow(long nowMillis, boolean allPeersSeen, boolean settledPeer, boolean loaded) {
         if (state.isReady()) {
             return false;
         }
         boolean complete = (allPeersSeen || hasWaited(nowMillis)) && loaded;
-        if (!complete && nowMillis - startMillis < deadlineMillis) {
+        if (!complete && nowMillis - progressMillis < deadlineMillis) {
             return false;
         }
         fromSettled = complete && settledPeer;

@@ -154,6 +154,11 @@ final class PeerView<K, D> {
         return unloaded.isEmpty() && awaited.isEmpty();
     }
 
+    /** Falls with each bucket and each referenced record that arrives. A bucket outweighs all that it references. */
+    long leftToLoad() {
+        return ((long) unloaded.size() << Integer.SIZE) + awaited.size();
+    }
+
     int toLoad() {
         return unloaded.size();
     }

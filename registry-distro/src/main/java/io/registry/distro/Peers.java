@@ -447,6 +447,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             return;
         }
         List<Member> snapshots = members.snapshots(now());
+        bootstrap.leftToLoad(
+                views.values().stream().mapToLong(PeerView::leftToLoad).sum(), now());
         if (bootstrap.mayWait(now()) && snapshots.stream().anyMatch(this::livesUnheard)) {
             return;
         }

@@ -16,7 +16,8 @@ import java.time.Duration;
  * @param batchBytesMax the approximate maximum message size; larger records are sent in chunks. Default 1 MiB
  * @param beatExpiry how long a heartbeat client's record survives as an orphan, unless its own delete timeout is
  *     longer, or the lease of an owner that may be frozen. Default 30 s, as for a client that stops sending heartbeats
- * @param loadDeadline the time after which a node becomes ready even if loading is incomplete. Default 30 s
+ * @param loadDeadline the time without progress after which a starting node becomes ready with an incomplete load, and
+ *     the longest reload after a pause. Default 30 s
  * @param deltaFrom the number of parts from which changes are sent as deltas. Default 8; smaller records gain little
  */
 public record SyncConfig(
