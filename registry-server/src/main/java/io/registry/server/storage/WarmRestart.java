@@ -42,6 +42,9 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     /** Two longs: when the snapshot was written, and when it was last found to be current. */
     private static final String RENEWAL = "ephemeral.snapshot.renewed";
 
+    /** Any change rewrites the whole file, so a large one is written less often: at about 4 MB/s on average. */
+    private static final int BYTES_PER_MILLI = 4_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(WarmRestart.class);
 
     private final Path file;
@@ -61,8 +64,8 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     /** Allows one pending snapshot, which bounds memory if the disk hangs. */
     private volatile boolean writing;
 
-    /** The snapshot that this process wrote last. Belongs to the writer. */
-    private @Nullable Written written;
+    /** The snapshot that this process wrote last. Only the writer sets it. */
+    private volatile @Nullable Written written;
 
     private record Written(long millis, long checksum, long bytes) {}
 
@@ -158,7 +161,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             // Reschedule first, so that a failure below does not stop the timer.
             scheduleSnapshot();
             long now = clock.monotonicMillis();
-            if (!writing && (changed || now - snapshotMillis >= lease.toMillis() / 2)) {
+            if (!writing && isDue(now - snapshotMillis)) {
                 List<SavedRecord<ClientData>> records = snapshot();
                 boolean mayRenew = !changed;
                 changed = false;
@@ -167,6 +170,12 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
                 writer.execute(() -> write(records, mayRenew));
             }
         });
+    }
+
+    private boolean isDue(long ageMillis) {
+        Written last = written;
+        return ageMillis >= lease.toMillis() / 2
+                || (changed && (last == null || ageMillis >= last.bytes() / BYTES_PER_MILLI));
     }
 
     /** Writes the final snapshot at shutdown and waits until it is on disk. */

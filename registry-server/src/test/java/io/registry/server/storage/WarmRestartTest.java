@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +106,29 @@ class WarmRestartTest {
         core.time.advance(LEASE);
 
         assertThat(loadAt(LEASE.plusSeconds(15))).hasSize(1);
+    }
+
+    @Test
+    void aLargeSnapshotIsRewrittenLessOften() throws IOException {
+        CoreFixture core = new CoreFixture();
+        Duration interval = Duration.ofMillis(1);
+        core.witness = new WarmRestart(directory, interval, LEASE, core.loop, core.time, core.distro, Runnable::run);
+        // About 60 KB, which is worth 15 of these intervals.
+        for (int port = 1; port <= 50; port++) {
+            var large = instance("10.0.0.1", port).with(1, true, Map.of("text", "x".repeat(1000)));
+            core.operators
+                    .connections()
+                    .register(CoreFixture.CALLER, core.connect("old" + port).client, orders, large)
+                    .toCompletableFuture()
+                    .join();
+        }
+        core.time.advance(interval);
+        register(core.connect("new"), core, 80);
+
+        core.time.advance(interval.multipliedBy(8));
+        assertThat(keeper(core).load()).hasSize(50);
+        core.time.advance(interval.multipliedBy(12));
+        assertThat(keeper(core).load()).hasSize(51);
     }
 
     /** Returns a node that has saved one instance and is 15 s old. */
