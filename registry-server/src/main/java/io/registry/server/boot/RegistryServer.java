@@ -1,14 +1,9 @@
 package io.registry.server.boot;
 
-import io.registry.server.cli.AboutCommand;
-import io.registry.server.cli.BackupCommand;
-import io.registry.server.cli.ForceNewClusterCommand;
-import io.registry.server.cli.StatusCommand;
-import io.registry.server.cli.TransferCommand;
+import io.registry.server.cli.Commands;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.SpringSettings;
 import java.io.IOException;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
@@ -78,28 +73,16 @@ import org.springframework.context.annotation.Import;
 @Import(WebEdge.class)
 public class RegistryServer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
     private static final String PREPARED = RegistryServer.class.getName() + "__ApplicationContextInitializer";
 
     /** Runs the command that the arguments name, or else a node with settings of the form {@code --name=value}. */
     public static void main(String[] args) {
-        if (AboutCommand.isMeant(args)) {
-            AboutCommand.run(args);
-            return;
-        }
-        if (StatusCommand.isMeant(args)) {
-            System.exit(StatusCommand.run(args));
-        }
-        if (BackupCommand.isMeant(args)) {
-            System.exit(BackupCommand.run(args));
-        }
-        if (TransferCommand.isMeant(args)) {
-            System.exit(TransferCommand.run(args));
-        }
-        if (ForceNewClusterCommand.isMeant(args)) {
-            // Ratis reads the files, and would log each step.
-            LoggingSystem.get(RegistryServer.class.getClassLoader()).setLogLevel(null, LogLevel.WARN);
-            System.exit(ForceNewClusterCommand.run(args));
+        if (Commands.isMeant(args)) {
+            if (args[0].equals("force-new-cluster")) {
+                // Ratis reads the files, and would log each step.
+                LoggingSystem.get(RegistryServer.class.getClassLoader()).setLogLevel(null, LogLevel.WARN);
+            }
+            Commands.runAndExit(args);
         }
         usePreparedBeans();
         try {
@@ -132,7 +115,8 @@ public class RegistryServer {
         try {
             new ClassArchiveTraining(properties.address(), httpPort, sdkPort).run();
         } catch (IOException e) {
-            LOG.error("rehearsal failed", e);
+            // A static logger would make every command wait for the logging system.
+            LoggerFactory.getLogger(RegistryServer.class).error("rehearsal failed", e);
             status = 1;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

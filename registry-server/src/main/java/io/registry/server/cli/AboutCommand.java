@@ -11,7 +11,7 @@ import java.util.Set;
 public final class AboutCommand {
 
     private static final String HELP = """
-            usage: java -jar registry-server.jar [--SETTING=VALUE]...
+            usage: registry [--SETTING=VALUE]...
             Starts a service registry that clients of Nacos can use, until it is ended by Ctrl-C or SIGTERM.
 
               --server.port=8848            the HTTP port; that for gRPC is 1000 higher
@@ -22,6 +22,7 @@ public final class AboutCommand {
             docs/reference/settings.md lists all settings. Each may be an environment variable, too (SERVER_PORT=8848),
             or a line of application.properties in the working directory.
 
+            usage: registry COMMAND [--help] [ARGUMENT]...
             """;
 
     private static final Set<String> HELP_FLAGS = Set.of("--help", "-h", "-?");
@@ -31,19 +32,16 @@ public final class AboutCommand {
     private AboutCommand() {}
 
     /** Returns whether any argument asks for the help or the version. */
-    public static boolean isMeant(String[] args) {
+    static boolean isMeant(String[] args) {
         return asksFor(HELP_FLAGS, args) || asksFor(VERSION_FLAGS, args);
     }
 
-    public static void run(String[] args) {
-        System.out.println(answer(args));
+    public static String answer(String[] args) {
+        return asksFor(HELP_FLAGS, args) ? HELP + Commands.list().stripTrailing() : versionLine();
     }
 
-    public static String answer(String[] args) {
-        return asksFor(HELP_FLAGS, args)
-                ? HELP + BackupCommand.USAGE + "\n\n" + StatusCommand.USAGE + "\n\n" + TransferCommand.USAGE + "\n\n"
-                        + ForceNewClusterCommand.USAGE
-                : "registry-server " + version();
+    static String versionLine() {
+        return "registry-server " + version();
     }
 
     private static boolean asksFor(Set<String> flags, String[] args) {

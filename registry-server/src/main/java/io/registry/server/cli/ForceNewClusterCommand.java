@@ -1,6 +1,8 @@
 package io.registry.server.cli;
 
 import io.registry.distro.model.NodeId;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Terminal;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.raft.ForcedCluster;
@@ -11,47 +13,37 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Recovers from a lost majority, on a stopped survivor. Exits with 0 on success, 1 on failure and 2 on a usage error. */
-public final class ForceNewClusterCommand {
+/** Recovers from a lost majority, on a stopped survivor. */
+@Command(description = "Makes a stopped member the only one, after a majority was lost for good.")
+final class ForceNewClusterCommand implements Subcommand {
 
-    static final String USAGE = """
-            usage: java -jar registry-server.jar force-new-cluster [--yes] DATA-DIRECTORY
-            Makes a stopped member the only one, after a majority was lost for good. Without --yes it shows what it would do.""";
+    @Option(names = "--yes", description = "Does it. Without this, it shows what it would do.")
+    private boolean confirmed;
 
-    private static final String NAME = "force-new-cluster";
+    @Parameters(paramLabel = "DATA-DIRECTORY", description = "That of the survivor.")
+    private Path directory = Path.of("");
 
-    private final PrintStream out;
-
-    private ForceNewClusterCommand(PrintStream out) {
-        this.out = out;
+    @Override
+    public boolean printsReport() {
+        return true;
     }
 
-    public static boolean isMeant(String[] args) {
-        return args.length > 0 && args[0].equals(NAME);
+    @Override
+    public int failureCode() {
+        return 1;
     }
 
-    /** Runs the command, prints to standard output, and returns the exit status. */
-    public static int run(String[] args) {
-        return run(args, System.out);
+    @Override
+    public int run(Terminal terminal) throws IOException {
+        recover(terminal.out());
+        return 0;
     }
 
-    static int run(String[] args, PrintStream out) {
-        try {
-            Arguments arguments = new Arguments(args, List.of(), List.of("--yes"));
-            new ForceNewClusterCommand(out).recover(arguments.path("DATA-DIRECTORY"), arguments.has("--yes"));
-            return 0;
-        } catch (UsageError e) {
-            out.println(NAME + ": " + e.getMessage() + "\n" + USAGE);
-            return 2;
-        } catch (IOException e) {
-            out.println(NAME + " failed: " + CommandFailure.describe(e));
-            return 1;
-        }
-    }
-
-    private void recover(Path directory, boolean confirmed) throws IOException {
+    private void recover(PrintStream out) throws IOException {
         Path log = directory.resolve("raft");
         if (!Files.isDirectory(log)) {
             throw new IOException(directory + ": has no Raft log (expected: the data directory of a surviving member)");
@@ -59,7 +51,7 @@ public final class ForceNewClusterCommand {
         // A copy of a directory is fit for this, because it gets an id of its own.
         try (NodeIdentity identity = NodeIdentity.inspect(directory)) {
             ForcedCluster survivor = ForcedCluster.read(log, identity.id());
-            describe(survivor);
+            describe(survivor, out);
             if (!confirmed) {
                 out.println(
                         "Nothing was changed. Repeat with --yes on the survivor with the highest term, then index.");
@@ -73,7 +65,7 @@ public final class ForceNewClusterCommand {
         }
     }
 
-    private void describe(ForcedCluster survivor) {
+    private static void describe(ForcedCluster survivor, PrintStream out) {
         PersistentState state = survivor.state();
         out.println("survivor " + survivor.address() + ": term " + survivor.term() + ", index " + survivor.index());
         out.println("kept: " + state.services().size() + " services, "

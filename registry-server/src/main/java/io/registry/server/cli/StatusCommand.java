@@ -1,105 +1,73 @@
 package io.registry.server.cli;
 
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Credentials;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Prints the problems of a running cluster, worst first. Exits with 0 if there are at most notices, 1 if there is a
- * worse problem, and 2 if the request failed.
- */
-public final class StatusCommand {
+@Command(
+        description = {
+            "Prints the problems of a running cluster, worst first.",
+            "Exits with 1 if one is worse than a notice, and with 2 if the server could not be asked."
+        })
+final class StatusCommand implements Subcommand {
 
-    static final String USAGE = """
-            usage: java -jar registry-server.jar status [--server=HOST:PORT|URL] [--user=NAME]
-            Prints the problems of a running cluster. Exits with 1 if there are any, and with 2 if the server could not be
-            asked.""";
+    private static final Call PROBLEMS = Call.get("v3/admin/core/state/problems");
 
-    private static final String PROBLEMS = "v3/admin/core/state/problems";
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+    @Mixin
+    private ServerOptions options = new ServerOptions();
 
-    private final PrintStream out;
-    private final Map<String, String> environment;
-
-    private StatusCommand(PrintStream out, Map<String, String> environment) {
-        this.out = out;
-        this.environment = environment;
+    @Override
+    public boolean printsReport() {
+        return true;
     }
 
-    /** Returns whether the arguments begin with this command. */
-    public static boolean isMeant(String[] args) {
-        return args.length > 0 && args[0].equals("status");
-    }
-
-    /** Runs the command, prints to standard output, and returns the exit status. */
-    public static int run(String[] args) {
-        return run(args, System.out, System.getenv());
-    }
-
-    static int run(String[] args, PrintStream out, Map<String, String> environment) {
-        return new StatusCommand(out, environment).status(args);
-    }
-
-    private int status(String[] args) {
-        try {
-            Arguments arguments = new Arguments(args, AdminClient.OPTIONS, List.of());
-            arguments.requireNoOperand();
-            AdminClient client = AdminClient.of(arguments);
-            return show(client.base().getAuthority(), problems(client));
-        } catch (IOException e) {
-            out.println("status failed: " + CommandFailure.describe(e));
-        } catch (UsageError e) {
-            out.println("status: " + e.getMessage() + "\n" + USAGE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            out.println("status failed: interrupted");
+    @Override
+    public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        RemoteServer server = options.connect(terminal);
+        JsonNode problems = ask(
+                        server,
+                        !terminal.variable(ServerOptions.passwordVariable(terminal))
+                                .isEmpty())
+                .path("data");
+        if (!problems.isArray()) {
+            throw new CommandFailure(CommandFailure.NO_REGISTRY);
         }
-        return 2;
+        return show(terminal, server.address(), problems);
     }
 
     /** A denied call would itself be a problem, so a password that is set goes first. An open server needs no valid one. */
-    private JsonNode problems(AdminClient anonymous) throws IOException, InterruptedException {
-        String password = environment.getOrDefault(AdminClient.PASSWORD, "");
-        Refusal ofLogin = null;
-        if (!password.isEmpty()) {
-            try {
-                return anonymous.loggedIn(password, StatusCommand::ask);
-            } catch (Refusal e) {
-                ofLogin = e;
-            }
-        }
+    private static JsonNode ask(RemoteServer server, boolean hasPassword) throws RemoteException, InterruptedException {
         try {
-            return ask(anonymous);
-        } catch (Refusal e) {
-            if (!e.isDenial()) {
-                throw e;
-            }
-            if (ofLogin != null) {
+            return server.envelope(PROBLEMS);
+        } catch (RemoteException ofLogin) {
+            if (!hasPassword || ofLogin.isUnanswered()) {
                 throw ofLogin;
             }
-            return anonymous.loggedIn(anonymous.readPassword(), StatusCommand::ask);
+            try {
+                return server.as(Credentials.NONE).envelope(PROBLEMS);
+            } catch (RemoteException e) {
+                throw e.isDenial() ? ofLogin : e;
+            }
         }
     }
 
-    private static JsonNode ask(AdminClient client) throws IOException, InterruptedException {
-        HttpRequest request = client.request(PROBLEMS).timeout(ANSWER_MAX).build();
-        return AdminClient.data(client.send(request, HttpResponse.BodyHandlers.ofByteArray()));
-    }
-
-    private int show(String server, JsonNode problems) {
+    private static int show(Terminal terminal, String server, JsonNode problems) {
         if (problems.isEmpty()) {
-            out.println(server + ": nothing is wrong");
+            terminal.print(server + ": nothing is wrong");
             return 0;
         }
         int status = 0;
@@ -108,14 +76,13 @@ public final class StatusCommand {
             if (!severity.equals("notice")) {
                 status = 1;
             }
-            String since = TIME.format(
-                    Instant.ofEpochMilli(problem.path("sinceMillis").asLong(0)).atZone(ZoneId.systemDefault()));
+            String since = Table.time(problem.path("sinceMillis").asLong(0));
             List<String> members = new ArrayList<>();
             problem.path("members").forEach(member -> members.add(member.asString("")));
-            out.println(severity.toUpperCase(Locale.ROOT) + " since " + since + ", reported by "
+            terminal.print(severity.toUpperCase(Locale.ROOT) + " since " + since + ", reported by "
                     + String.join(", ", members));
-            out.println("  " + problem.path("text").asString(""));
-            out.println("  " + problem.path("advice").asString(""));
+            terminal.print("  " + problem.path("text").asString(""));
+            terminal.print("  " + problem.path("advice").asString(""));
         }
         return status;
     }

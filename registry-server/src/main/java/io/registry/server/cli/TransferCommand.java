@@ -1,185 +1,218 @@
 package io.registry.server.cli;
 
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Passwords;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.ServerUrl;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
 import io.registry.server.cli.transfer.Options;
 import io.registry.server.cli.transfer.Options.Part;
 import io.registry.server.cli.transfer.Transfer;
-import io.registry.server.codec.UntrustedText;
+import io.registry.server.remote.Credentials;
+import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.time.Duration;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/**
- * Copies from another registry into a running server, or its entries back. Exits with 0 if the target has every item, 1
- * if it lacks any, and 2 if the command could not finish.
- */
-public final class TransferCommand {
-
-    static final String USAGE = """
-            usage: java -jar registry-server.jar import --from=HOST:PORT|URL [--only=entries,services,users] [--history] [OPTION]...
-                   java -jar registry-server.jar export --to=HOST:PORT|URL [OPTION]...
-            import copies from a running Nacos, or another registry, into this server. export copies entries back.
-              --server=HOST:PORT|URL --user=NAME   this server; its password is in REGISTRY_ACCESS_ADMIN_PASSWORD
-              --remote-user=NAME                   the user of the other side; its password is in REGISTRY_REMOTE_PASSWORD
-              --namespaces=ID,...                  only these
-              --dry-run                            prints the plan, and writes nothing
-              --overwrite [--keep-newer]           replaces what differs [but no entry that the target changed later]
-              --recreate                           also copies what was deleted at the target since an earlier run
-              --known-as=HOST:PORT,...             the addresses that the other side had in earlier runs
-              --follow [--interval=SECONDS]        then copies changes of entries, until it is stopped
-            Exits with 1 if the target lacks anything, and with 2 if the command could not finish.""";
+/** Copies from another registry into a running server, or its entries back. */
+public abstract class TransferCommand implements Subcommand {
 
     public static final String REMOTE_PASSWORD = "REGISTRY_REMOTE_PASSWORD";
-    private static final List<String> OPTIONS =
-            List.of("--server", "--user", "--remote-user", "--namespaces", "--interval", "--known-as");
-    private static final List<String> FLAGS =
-            List.of("--dry-run", "--overwrite", "--keep-newer", "--recreate", "--follow");
+    private static final String EXIT_CODES =
+            "Exits with 1 if the target lacks anything, and with 2 if the command could not finish.";
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
-
-    /** Fits the longest text of Nacos, 10 MB, in JSON. Longer lists are read in pages. */
-    private static final int RESPONSE_BYTES_MAX = 32 << 20;
-
     private static final int INTERVAL_MAX_SECONDS = 3_600;
-    private static final int LINE_MAX = 2_000;
-
-    /** Names come from the other side, and must not steer a terminal or forge a line. */
-    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
-
     private static final Pattern DUMP = Pattern.compile("(?i)\\.sql(?:\\.(?:gz|bz2|xz|zip))?$");
 
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
+    @Option(
+            names = "--remote-user",
+            paramLabel = "NAME",
+            description = "The user of the other side. The password is in $" + REMOTE_PASSWORD + ".")
+    private String remoteUser = "";
 
-    private final PrintStream out;
-    private final Map<String, String> environment;
+    @Option(names = "--namespaces", paramLabel = "ID,...", description = "Only these.")
+    private String namespaces = "";
 
-    private TransferCommand(PrintStream out, Map<String, String> environment) {
-        this.out = out;
-        this.environment = environment;
-    }
+    @Option(names = "--dry-run", description = "Prints the plan, and writes nothing.")
+    private boolean dryRun;
 
-    /** Returns whether the arguments begin with one of these commands. */
-    public static boolean isMeant(String[] args) {
-        return args.length > 0 && List.of("import", "export").contains(args[0]);
-    }
+    @Option(names = "--overwrite", description = "Replaces what differs.")
+    private boolean overwrite;
 
-    /** Runs the command, prints to standard output, and returns the exit status. */
-    public static int run(String[] args) {
-        return run(args, System.out, System.getenv());
-    }
+    @Option(names = "--keep-newer", description = "With --overwrite: keeps an entry that the target changed later.")
+    private boolean keepNewer;
 
-    static int run(String[] args, PrintStream out, Map<String, String> environment) {
-        return new TransferCommand(out, environment).status(args);
-    }
+    @Option(names = "--recreate", description = "Also copies what was deleted at the target since an earlier run.")
+    private boolean recreate;
 
-    private int status(String[] args) {
-        try {
-            return transfer(args) ? 0 : 1;
-        } catch (IOException e) {
-            print(args[0] + " failed: " + CommandFailure.describe(e));
-        } catch (UsageError e) {
-            out.println(args[0] + ": " + e.getMessage() + "\n" + USAGE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            print(args[0] + " failed: interrupted");
+    @Option(
+            names = "--known-as",
+            paramLabel = "HOST:PORT,...",
+            description = "The addresses that the other side had in earlier runs.")
+    private String knownAs = "";
+
+    @Option(names = "--follow", description = "Then copies changes of entries, until it is stopped.")
+    private boolean follow;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            description = "With --follow: the pause between rounds. Default: 5.")
+    private String seconds = "";
+
+    @Mixin
+    private ServerOptions ownSide = new ServerOptions();
+
+    @Command(description = {"Copies from a running Nacos, or another registry, into this server.", EXIT_CODES})
+    static final class Import extends TransferCommand {
+
+        @Option(
+                names = "--from",
+                paramLabel = "ADDRESS",
+                description = "The other side, as HOST:PORT or a URL. Required.")
+        private String from = "";
+
+        @Option(names = "--only", paramLabel = "PART,...", description = "Some of entries, services and users.")
+        private String only = "entries,services,users";
+
+        @Option(names = "--history", description = "Also copies the versions of new entries.")
+        private boolean history;
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            if (DUMP.matcher(from.strip()).find()) {
+                throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
+                        + " docs/reference/import.md#from-a-database-dump)");
+            }
+            return transfer(terminal, "--from", from, options(true, parts(), history));
         }
-        return 2;
+
+        private Set<Part> parts() throws UsageError {
+            Set<Part> parts = EnumSet.noneOf(Part.class);
+            for (String name : only.split(",", -1)) {
+                try {
+                    parts.add(Part.valueOf(name.strip().toUpperCase(Locale.ROOT)));
+                } catch (IllegalArgumentException e) {
+                    throw new UsageError("--only: '" + name + "' (expected: entries, services or users)");
+                }
+            }
+            return parts;
+        }
     }
 
-    private boolean transfer(String[] args) throws UsageError, IOException, InterruptedException {
-        boolean imports = args[0].equals("import");
-        String remoteOption = imports ? "--from" : "--to";
-        Arguments arguments = imports
-                ? new Arguments(args, with(OPTIONS, remoteOption, "--only"), with(FLAGS, "--history"))
-                : new Arguments(args, with(OPTIONS, remoteOption), FLAGS);
-        arguments.requireNoOperand();
-        if (!arguments.has(remoteOption)) {
+    @Command(description = {"Copies this server's entries to Nacos, or another registry.", EXIT_CODES})
+    static final class Export extends TransferCommand {
+
+        @Option(
+                names = "--to",
+                paramLabel = "ADDRESS",
+                description = "The other side, as HOST:PORT or a URL. Required.")
+        private String to = "";
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            return transfer(terminal, "--to", to, options(false, Set.of(Part.ENTRIES), false));
+        }
+    }
+
+    @Override
+    public boolean printsReport() {
+        return true;
+    }
+
+    final int transfer(Terminal terminal, String remoteOption, String address, Options options)
+            throws UsageError, IOException, InterruptedException {
+        if (address.isEmpty()) {
             throw new UsageError(remoteOption + ": missing (expected: the HTTP port of the other registry)");
         }
-        String named = arguments.option(remoteOption, "");
-        if (imports && DUMP.matcher(named).find()) {
-            throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
-                    + " docs/reference/import.md#from-a-database-dump)");
-        }
-        Options options = options(arguments, imports);
-        Duration interval = interval(arguments);
-        AdminClient admin = AdminClient.of(arguments);
-        URI remoteUrl = ServerUrl.parse(remoteOption, named, "--remote-user", REMOTE_PASSWORD);
-        if (remoteUrl.equals(admin.base())) {
+        Duration interval = interval();
+        URI remoteUrl = ServerUrl.parse(remoteOption, address.strip(), "--remote-user", REMOTE_PASSWORD);
+        if (ownSide.addresses(terminal).contains(remoteUrl)) {
             throw new UsageError(remoteOption + ": the same as --server (expected: another registry)");
         }
-        RemoteServer own = own(admin);
-        RemoteServer remote = remote(remoteUrl, arguments);
-        RemoteServer source = imports ? remote : own;
-        RemoteServer target = imports ? own : remote;
-        print("source: " + source);
-        print("target: " + target);
-        try (Transfer transfer = new Transfer(source, target, options, this::print)) {
+        try {
+            return copy(terminal, own(terminal), remote(terminal, remoteOption, remoteUrl), options, interval);
+        } catch (RemoteException e) {
+            // Its own message says which of the two servers failed.
+            throw new CommandFailure(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private int copy(Terminal terminal, RemoteServer own, RemoteServer remote, Options options, Duration interval)
+            throws IOException, InterruptedException {
+        RemoteServer source = options.imports() ? remote : own;
+        RemoteServer target = options.imports() ? own : remote;
+        terminal.print("source: " + source);
+        terminal.print("target: " + target);
+        try (Transfer transfer = new Transfer(source, target, options, terminal::print)) {
             boolean complete = transfer.run();
-            if (arguments.has("--follow")) {
-                print("following changes of entries every " + interval.toSeconds() + " s, until Ctrl-C");
-                print(
+            if (follow) {
+                terminal.print("following changes of entries every " + interval.toSeconds() + " s, until Ctrl-C");
+                terminal.print(
                         options.overwrite()
                                 ? "an entry that is deleted at the source is deleted at the target; an edit at the target stays until the source changes that entry"
                                 : "an entry that is deleted at the source, or edited at the target, stays as it is at the target");
-                transfer.follow(
-                        interval, line -> print(TIME.format(LocalTime.now(ZoneId.systemDefault())) + " " + line));
+                transfer.follow(interval, line -> terminal.print(terminal.timeOfDay() + " " + line));
             }
-            return complete;
+            return complete ? 0 : 1;
         }
     }
 
-    private static List<String> with(List<String> names, String... more) {
-        return Stream.concat(Stream.of(more), names.stream()).toList();
-    }
-
-    private static Options options(Arguments arguments, boolean imports) throws UsageError {
-        Set<Part> parts = imports ? parts(arguments) : Set.of(Part.ENTRIES);
-        requireFor(arguments, "--keep-newer", arguments.has("--overwrite"), "--overwrite");
-        requireFor(arguments, "--interval", arguments.has("--follow"), "--follow");
-        requireFor(arguments, "--follow", !arguments.has("--dry-run"), "a real run, not --dry-run");
-        if (arguments.has("--recreate") && arguments.has("--follow")) {
+    final Options options(boolean imports, Set<Part> parts, boolean history) throws UsageError {
+        refuseIf(keepNewer && !overwrite, "--keep-newer", "--overwrite");
+        refuseIf(!seconds.isEmpty() && !follow, "--interval", "--follow");
+        refuseIf(follow && dryRun, "--follow", "a real run, not --dry-run");
+        if (recreate && follow) {
             throw new UsageError("--recreate: would undo every deletion (expected: a single run, not --follow)");
         }
-        for (String option : List.of("--follow", "--history", "--keep-newer")) {
-            requireFor(arguments, option, parts.contains(Part.ENTRIES), "entries in --only");
+        if (!parts.contains(Part.ENTRIES)) {
+            refuseIf(follow, "--follow", "entries in --only");
+            refuseIf(history, "--history", "entries in --only");
+            refuseIf(keepNewer, "--keep-newer", "entries in --only");
         }
-        requireFor(arguments, "--namespaces", !parts.equals(Set.of(Part.USERS)), "entries or services in --only");
+        refuseIf(
+                !namespaces.isEmpty() && parts.equals(Set.of(Part.USERS)),
+                "--namespaces",
+                "entries or services in --only");
         return new Options(
                 imports,
                 parts,
                 words(
-                        arguments,
                         "--namespaces",
+                        namespaces,
                         "[\\w-]+",
                         "ids with commas between them, and public for the default namespace"),
-                arguments.has("--history"),
-                arguments.has("--dry-run"),
-                arguments.has("--overwrite"),
-                arguments.has("--keep-newer"),
-                arguments.has("--recreate"),
-                arguments.has("--follow"),
-                words(arguments, "--known-as", "[\\w.:%\\[\\]-]+", "HOST:PORT, or several with commas between them"));
+                history,
+                dryRun,
+                overwrite,
+                keepNewer,
+                recreate,
+                follow,
+                words("--known-as", knownAs, "[\\w.:%\\[\\]-]+", "HOST:PORT, or several with commas between them"));
     }
 
-    private static Set<String> words(Arguments arguments, String option, String form, String expected)
-            throws UsageError {
+    private static Set<String> words(String option, String list, String form, String expected) throws UsageError {
+        if (list.contains("@")) {
+            throw new UsageError(option + ": contains a login (expected: " + expected + ")");
+        }
         Set<String> words = new TreeSet<>();
-        if (arguments.has(option)) {
-            for (String word : arguments.option(option, "").split(",", -1)) {
+        if (!list.isEmpty()) {
+            for (String word : list.split(",", -1)) {
                 if (!word.strip().matches(form)) {
                     throw new UsageError(option + ": '" + word + "' (expected: " + expected + ")");
                 }
@@ -189,26 +222,14 @@ public final class TransferCommand {
         return words;
     }
 
-    private static void requireFor(Arguments arguments, String option, boolean holds, String what) throws UsageError {
-        if (arguments.has(option) && !holds) {
-            throw new UsageError(option + ": has no effect (expected: only with " + what + ")");
+    private static void refuseIf(boolean useless, String option, String needed) throws UsageError {
+        if (useless) {
+            throw new UsageError(option + ": has no effect (expected: only with " + needed + ")");
         }
     }
 
-    private static Set<Part> parts(Arguments arguments) throws UsageError {
-        Set<Part> parts = EnumSet.noneOf(Part.class);
-        for (String name : arguments.option("--only", "entries,services,users").split(",", -1)) {
-            try {
-                parts.add(Part.valueOf(name.strip().toUpperCase(Locale.ROOT)));
-            } catch (IllegalArgumentException e) {
-                throw new UsageError("--only: '" + name + "' (expected: entries, services or users)");
-            }
-        }
-        return parts;
-    }
-
-    private static Duration interval(Arguments arguments) throws UsageError {
-        String text = arguments.option("--interval", "5");
+    private Duration interval() throws UsageError {
+        String text = seconds.isEmpty() ? "5" : seconds.strip();
         if (!text.matches("[1-9]\\d{0,3}") || Integer.parseInt(text) > INTERVAL_MAX_SECONDS) {
             throw new UsageError("--interval: " + text + " (expected: seconds from 1 to " + INTERVAL_MAX_SECONDS + ")");
         }
@@ -216,56 +237,60 @@ public final class TransferCommand {
     }
 
     /** Looks before it logs in, so that swapped addresses send no password to the wrong side. */
-    private RemoteServer own(AdminClient admin) throws IOException, InterruptedException {
-        RemoteServer server = connect("--server", admin.base());
+    private RemoteServer own(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        Credentials token = ownSide.token(terminal);
+        RemoteServer server = connect("--server", ownSide.endpoint(terminal, ANSWER_MAX));
         if (server.product() != Product.REGISTRY) {
             throw new CommandFailure("--server: " + server + " (expected: this registry; export --to writes to Nacos)");
         }
-        return logIn(server, admin.user(), AdminClient.PASSWORD);
+        return token != null
+                ? server.as(token)
+                : logIn(terminal, server, ownSide.user(terminal), ServerOptions.passwordVariable(terminal));
     }
 
     /** Nacos may need no login, and then may have no user. */
-    private RemoteServer remote(URI url, Arguments arguments) throws IOException, InterruptedException {
-        RemoteServer server = connect(arguments.has("--from") ? "--from" : "--to", url);
-        boolean logsIn = arguments.has("--remote-user")
-                || !environment.getOrDefault(REMOTE_PASSWORD, "").isEmpty()
-                || server.needsLogin();
+    private RemoteServer remote(Terminal terminal, String option, URI url) throws IOException, InterruptedException {
+        HttpClient http = Endpoint.http(ServerOptions.usesTls(url)).build();
+        RemoteServer server =
+                connect(option, new Endpoint(http, List.of(url), ANSWER_MAX, ServerOptions.RESPONSE_BYTES_MAX));
+        boolean logsIn =
+                !remoteUser.isEmpty() || !terminal.variable(REMOTE_PASSWORD).isEmpty() || server.needsLogin();
         try {
-            return logsIn ? logIn(server, arguments.option("--remote-user", "nacos"), REMOTE_PASSWORD) : server;
+            return logsIn
+                    ? logIn(terminal, server, remoteUser.isEmpty() ? "nacos" : remoteUser.strip(), REMOTE_PASSWORD)
+                    : server;
         } catch (CommandFailure | RemoteException e) {
             if (server.needsLogin()) {
                 throw e;
             }
-            print("note: the login at " + server.address() + " failed, but it needs none; going on without one");
+            terminal.print(
+                    "note: the login at " + server.address() + " failed, but it needs none; going on without one");
             return server;
         }
     }
 
-    private static RemoteServer connect(String option, URI url) throws CommandFailure, InterruptedException {
+    private static RemoteServer connect(String option, Endpoint endpoint) throws CommandFailure, InterruptedException {
         try {
-            return RemoteServer.at(new RemoteServer.Endpoint(AdminClient.http(), url, ANSWER_MAX, RESPONSE_BYTES_MAX));
+            return RemoteServer.at(endpoint);
         } catch (RemoteException e) {
             throw new CommandFailure(
                     e.getMessage() + " (expected: the HTTP port of a running server in " + option + ")");
         }
     }
 
-    private RemoteServer logIn(RemoteServer server, String user, String variable)
+    private static RemoteServer logIn(Terminal terminal, RemoteServer server, String user, String variable)
             throws IOException, InterruptedException {
-        String password = AdminClient.readPassword(environment, variable, user + " at " + server.address());
+        // Users of curl write NAME:PASSWORD.
+        String shown = user.replaceFirst(":.*", ":...");
+        String password = Passwords.read(terminal, variable, shown + " at " + server.address());
         try {
             return server.loggedIn(user, password);
         } catch (RemoteException e) {
-            String trimmed = AdminClient.trimmed(password);
+            String trimmed = Passwords.trimmed(password);
             if (e.isDenial() && !trimmed.equals(password)) {
                 return server.loggedIn(user, trimmed);
             }
-            throw new CommandFailure(e.getMessage() + " (expected: the password of " + user + " in " + variable + ")");
+            throw new CommandFailure(e.getMessage() + " (expected: the password of " + shown + " in " + variable + ")");
         }
-    }
-
-    private void print(String line) {
-        String start = UntrustedText.truncate(line, LINE_MAX);
-        out.println(UNPRINTABLE.matcher(start).replaceAll("?"));
     }
 }

@@ -9,6 +9,7 @@ import io.registry.client.tls.TlsFiles;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.remote.Catalog;
+import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.EntryLists;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -164,7 +165,7 @@ final class OtherSide {
 
     private Catalog open(ServerAddress address) throws IOException, InterruptedException {
         URI base = URI.create(address.url() + config.contextPath() + "/");
-        RemoteServer anonymous = RemoteServer.at(new RemoteServer.Endpoint(http(), base, TIMEOUT, BODY_BYTES_MAX));
+        RemoteServer anonymous = RemoteServer.at(new Endpoint(http(), List.of(base), TIMEOUT, BODY_BYTES_MAX));
         RemoteServer server =
                 config.username().isEmpty() ? anonymous : anonymous.loggedIn(config.username(), config.password());
         Catalog catalog = new Catalog(server);
@@ -182,10 +183,7 @@ final class OtherSide {
 
     private HttpClient http() throws IOException {
         if (http == null) {
-            HttpClient.Builder builder = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(TIMEOUT)
-                    .executor(executor);
+            HttpClient.Builder builder = Endpoint.http(config.usesTls()).executor(executor);
             if (config.usesTls()) {
                 builder.sslContext(new TlsContexts(new TlsFiles(config.trustCertificate(), null, null)).jdk());
             }

@@ -1,9 +1,12 @@
 package io.registry.server.remote;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -14,18 +17,22 @@ import tools.jackson.databind.json.JsonMapper;
  * A request to another server.
  *
  * @param path below the context path, without a slash at its start
- * @param params sent as a form with POST and PUT, unless there is a JSON body; otherwise in the query
- * @param json a value that is sent as the JSON body, or null
+ * @param params sent as a form with POST and PUT, unless there is a body; otherwise in the query
+ * @param body a file, a value that is sent as JSON, or null
+ * @param repeatable whether the call changes nothing, so that it may be sent twice
+ * @param timeout for the headers of the response; null for that of the endpoint
  */
 public record Call(
         String method,
         String path,
         Map<String, String> params,
         Map<String, String> headers,
-        @Nullable Object json) {
+        @Nullable Object body,
+        boolean repeatable,
+        @Nullable Duration timeout) {
 
     public static Call of(String method, String path) {
-        return new Call(method, path, Map.of(), Map.of(), null);
+        return new Call(method, path, Map.of(), Map.of(), null, method.equals("GET"), null);
     }
 
     public static Call get(String path) {
@@ -39,31 +46,48 @@ public record Call(
     public Call with(Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(params);
         all.putAll(more);
-        return new Call(method, path, all, headers, json);
+        return new Call(method, path, all, headers, body, repeatable, timeout);
     }
 
     public Call withHeaders(Map<String, String> newHeaders) {
-        return new Call(method, path, params, newHeaders, json);
+        return new Call(method, path, params, newHeaders, body, repeatable, timeout);
     }
 
-    public Call withJson(Object body) {
-        return new Call(method, path, params, headers, body);
+    public Call withJson(Object value) {
+        return new Call(method, path, params, headers, value, repeatable, timeout);
     }
 
-    HttpRequest.Builder request(URI base) {
+    public Call withFile(Path file) {
+        return new Call(method, path, params, headers, file, repeatable, timeout);
+    }
+
+    public Call withTimeout(Duration max) {
+        return new Call(method, path, params, headers, body, repeatable, max);
+    }
+
+    /** Marks a POST that changes nothing. */
+    public Call asRead() {
+        return new Call(method, path, params, headers, body, true, timeout);
+    }
+
+    HttpRequest.Builder request(URI base) throws IOException {
         String encoded = params.entrySet().stream()
                 .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
-        boolean form = json == null && (method.equals("POST") || method.equals("PUT"));
+        boolean form = body == null && (method.equals("POST") || method.equals("PUT"));
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(base.resolve(form || encoded.isEmpty() ? path : path + "?" + encoded));
         headers.forEach(request::header);
-        if (json != null) {
+        if (body instanceof Path file) {
+            return request.header("Content-Type", "application/octet-stream")
+                    .method(method, HttpRequest.BodyPublishers.ofFile(file));
+        }
+        if (body != null) {
             return request.header("Content-Type", "application/json")
                     .method(
                             method,
                             HttpRequest.BodyPublishers.ofString(
-                                    JsonMapper.shared().writeValueAsString(json)));
+                                    JsonMapper.shared().writeValueAsString(body)));
         }
         return form
                 ? request.header("Content-Type", "application/x-www-form-urlencoded;charset=UTF-8")

@@ -4,11 +4,11 @@ import io.registry.api.text.SavedText;
 import java.net.ConnectException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Says in one line why an HTTP call failed. */
 public final class Reasons {
@@ -33,7 +33,7 @@ public final class Reasons {
     /** An envelope has the reason in {@code data}; a denial and an internal error have it in {@code message}. */
     private static String message(String json) {
         try {
-            JsonNode answer = JsonMapper.shared().readTree(json);
+            JsonNode answer = Json.parse(json.getBytes(StandardCharsets.UTF_8));
             JsonNode reason = answer.path(answer.path("data").isString() ? "data" : "message");
             return reason.isString() ? reason.asString() : answer.path("error").asString("");
         } catch (JacksonException e) {
@@ -49,7 +49,7 @@ public final class Reasons {
             }
             if (cause instanceof GeneralSecurityException) {
                 return "its certificate is not accepted: " + cause.getMessage()
-                        + "; name a trust store with java -Djavax.net.ssl.trustStore=FILE";
+                        + "; name a CA file, or a trust store with java -Djavax.net.ssl.trustStore=FILE";
             }
             if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
                 return "timed out";

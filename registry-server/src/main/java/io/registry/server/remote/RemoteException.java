@@ -15,10 +15,18 @@ public final class RemoteException extends IOException {
     static final int TOO_LONG = -2;
 
     private final int status;
+    private final String reason;
+    private final boolean inDoubt;
 
     RemoteException(int status, String message) {
+        this(status, message, "", false);
+    }
+
+    RemoteException(int status, String message, String reason, boolean inDoubt) {
         super(message);
         this.status = status;
+        this.reason = reason;
+        this.inDoubt = inDoubt;
     }
 
     public static RemoteException unusable(String message) {
@@ -28,6 +36,20 @@ public final class RemoteException extends IOException {
     /** Returns the HTTP status of a refusal; less than 100 for any other failure. */
     public int status() {
         return status;
+    }
+
+    /** Returns what the server said in a refusal; empty for any other failure, or if it is no registry. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns whether the call was a write that may have taken effect, or still may. */
+    public boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    public boolean isUnanswered() {
+        return status == NO_ANSWER;
     }
 
     public boolean isDenial() {

@@ -1,25 +1,19 @@
 package io.registry.server.remote;
 
 import io.registry.server.codec.UntrustedText;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The HTTP port of another server. Every response is bounded in size and time.
+ * The HTTP client of the commands and the mirror. Every response but a download is bounded in size and time.
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
@@ -41,7 +35,6 @@ public final class RemoteServer {
 
     private static final int REASON_MAX = 400;
     private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
-    private static final Pattern TOKEN = Pattern.compile("[!-~]{1,4096}");
 
     public enum Product {
         NACOS_1,
@@ -51,56 +44,77 @@ public final class RemoteServer {
         REGISTRY
     }
 
-    /**
-     * Where a server is, and the bounds of each call.
-     *
-     * @param http must not follow redirects, which would take the login to another host
-     * @param base the URL of the context path, with a slash at its end
-     * @param timeout for the headers of a response, and again for its body
-     */
-    public record Endpoint(HttpClient http, URI base, Duration timeout, int bodyBytesMax) {
-        public Endpoint {
-            if (http.followRedirects() != HttpClient.Redirect.NEVER) {
-                throw new IllegalArgumentException("redirects: " + http.followRedirects() + " (expected: NEVER)");
-            }
-        }
-    }
+    /** A login that is repeated when its token is refused. */
+    private final class Session implements Credentials {
+        private final String user;
+        private final String password;
+        private volatile String authorization = "";
 
-    private record Login(String user, String password) {
+        Session(String user, String password) {
+            this.user = user;
+            this.password = password;
+        }
+
         @Override
-        public String toString() {
-            return user;
+        public String authorization() {
+            return authorization;
+        }
+
+        @Override
+        public String password() {
+            return password;
+        }
+
+        @Override
+        public boolean renew(String denied) throws RemoteException, InterruptedException {
+            if (denied.equals(authorization)) {
+                Call call = Call.of("POST", speaksV3() ? "v3/auth/user/login" : "v1/auth/login")
+                        .with("username", user)
+                        .with("password", password)
+                        .asRead();
+                RemoteServer server = as(this);
+                String issued = Json.text(data(server.parse(call, server.send(call, "", false))), "accessToken");
+                if (!TOKEN.matcher(issued).matches()) {
+                    throw RemoteException.unusable(address() + " gave no token for the login of " + user);
+                }
+                authorization = "Bearer " + issued;
+            }
+            return true;
         }
     }
 
     private final Endpoint endpoint;
     private final Product product;
     private final String version;
-    private final @Nullable Login login;
-    private volatile String token = "";
+    private final Credentials credentials;
 
-    private RemoteServer(Endpoint endpoint, Product product, String version, @Nullable Login login) {
+    private RemoteServer(Endpoint endpoint, Product product, String version, Credentials credentials) {
         this.endpoint = endpoint;
         this.product = product;
         this.version = version;
-        this.login = login;
+        this.credentials = credentials;
+    }
+
+    /** Takes a server for one of this project, without asking it. */
+    public static RemoteServer assumed(Endpoint endpoint) {
+        return new RemoteServer(endpoint, Product.REGISTRY, "", Credentials.NONE);
     }
 
     /** Asks a server what it is. The result does not log in. */
     public static RemoteServer at(Endpoint endpoint) throws RemoteException, InterruptedException {
-        RemoteServer unknown = new RemoteServer(endpoint, Product.NACOS_1, "", null);
+        RemoteServer unknown = assumed(endpoint);
         try {
             // This project answers here too, with the version of Nacos 2 whose protocol it speaks.
             String version = unknown.askVersion(STATE_V3);
             return new RemoteServer(
-                    endpoint, version.startsWith("2.") ? Product.REGISTRY : Product.NACOS_3, version, null);
+                    endpoint, version.startsWith("2.") ? Product.REGISTRY : Product.NACOS_3, version, Credentials.NONE);
         } catch (RemoteException e) {
             if (e.isTransient()) {
                 throw e;
             }
             String version = unknown.askVersion(STATE_V1);
             return new RemoteServer(
-                    endpoint, version.startsWith("1.") ? Product.NACOS_1 : Product.NACOS_2, version, null);
+                    endpoint, version.startsWith("1.") ? Product.NACOS_1 : Product.NACOS_2, version, Credentials.NONE);
         }
     }
 
@@ -137,21 +151,13 @@ public final class RemoteServer {
 
     /** Logs in. The result does so again when its token is refused. */
     public RemoteServer loggedIn(String user, String password) throws RemoteException, InterruptedException {
-        Login credentials = new Login(user, password);
-        RemoteServer server = new RemoteServer(endpoint, product, version, credentials);
-        server.logIn(credentials);
-        return server;
+        Session session = new Session(user, password);
+        session.renew("");
+        return as(session);
     }
 
-    private void logIn(Login credentials) throws RemoteException, InterruptedException {
-        Call call = Call.of("POST", speaksV3() ? "v3/auth/user/login" : "v1/auth/login")
-                .with("username", credentials.user())
-                .with("password", credentials.password());
-        String issued = Json.text(send(call, ""), "accessToken");
-        if (!TOKEN.matcher(issued).matches()) {
-            throw RemoteException.unusable(address() + " gave no token for the login of " + credentials.user());
-        }
-        token = issued;
+    public RemoteServer as(Credentials caller) {
+        return new RemoteServer(endpoint, product, version, caller);
     }
 
     public Product product() {
@@ -164,23 +170,27 @@ public final class RemoteServer {
     }
 
     public String address() {
-        return endpoint.base().getAuthority();
+        return endpoint.address();
     }
 
     /** Returns the JSON of a successful response without its envelope; a missing node if the body is empty. */
     public JsonNode call(Call call) throws RemoteException, InterruptedException {
-        String used = token;
-        try {
-            return send(call, used);
-        } catch (RemoteException e) {
-            if (!e.isDenial() || login == null) {
-                throw e;
-            }
-            if (used.equals(token)) {
-                logIn(login);
-            }
-            return send(call, token);
-        }
+        return data(envelope(call));
+    }
+
+    /** Returns all of the JSON of a successful response. */
+    public JsonNode envelope(Call call) throws RemoteException, InterruptedException {
+        return parse(call, authorized(call, false));
+    }
+
+    /** Returns the body of a successful response. */
+    public byte[] bytes(Call call) throws RemoteException, InterruptedException {
+        return authorized(call, false).body();
+    }
+
+    /** Opens the body of a successful response, which has no bounds. */
+    public Endpoint.Download download(Call call) throws RemoteException, InterruptedException {
+        return Objects.requireNonNull(authorized(call, true).download());
     }
 
     /** Like {@link #call}, but returns null for status 404. */
@@ -195,61 +205,72 @@ public final class RemoteServer {
         }
     }
 
-    private JsonNode send(Call call, String bearer) throws RemoteException, InterruptedException {
-        HttpRequest.Builder request = call.request(endpoint.base()).timeout(endpoint.timeout());
-        if (!bearer.isEmpty()) {
-            request.header("Authorization", "Bearer " + bearer);
-        }
-        BoundedBody bounded = new BoundedBody(endpoint.bodyBytesMax(), endpoint.timeout());
-        HttpResponse<byte[]> response;
+    private Endpoint.Answer authorized(Call call, boolean streams) throws RemoteException, InterruptedException {
+        String used = credentials.authorization();
         try {
-            response = endpoint.http().send(request.build(), head -> bounded);
-        } catch (IOException | IllegalArgumentException e) {
-            // The JDK's client throws the latter for some malformed headers.
-            throw unanswered(call, bounded.failureOr(e));
+            return send(call, used, streams);
+        } catch (RemoteException e) {
+            if (!e.isDenial() || !credentials.renew(used)) {
+                throw e;
+            }
+            return send(call, credentials.authorization(), streams);
         }
-        byte[] body = response.body();
-        if (response.statusCode() != 200) {
-            throw refusal(call, response.statusCode(), body);
+    }
+
+    private Endpoint.Answer send(Call call, String authorization, boolean streams)
+            throws RemoteException, InterruptedException {
+        Endpoint.Answer answer;
+        try {
+            answer = endpoint.send(call, authorization, streams);
+        } catch (RemoteException e) {
+            throw new RemoteException(e.status(), shown(String.valueOf(e.getMessage())), "", e.isInDoubt());
         }
+        if (answer.status() != 200) {
+            throw refusal(call, answer);
+        }
+        credentials.accepted();
+        return answer;
+    }
+
+    private JsonNode parse(Call call, Endpoint.Answer answer) throws RemoteException {
         JsonNode json;
         try {
-            json = JsonMapper.shared().readTree(body);
+            json = Json.parse(answer.body());
         } catch (JacksonException e) {
-            throw RemoteException.unusable(address() + " answered " + call + " with something other than JSON");
+            throw RemoteException.unusable(answer.address() + " answered " + call + " with something other than JSON");
         }
-        if (!json.path("code").isInt() || !json.has("data")) {
-            return json;
-        }
-        int code = json.path("code").intValue();
+        int code = isEnvelope(json) ? json.path("code").intValue() : 0;
         if (code != 0 && code != 200) {
-            throw refusal(call, 200, body);
+            throw refusal(call, answer);
         }
-        return json.path("data");
+        return json;
     }
 
-    private RemoteException unanswered(Call call, Throwable failure) {
-        if (failure instanceof BoundedBody.TooLong) {
-            return new RemoteException(
-                    RemoteException.TOO_LONG,
-                    address() + " answered " + call + " with more than " + endpoint.bodyBytesMax() + " bytes");
-        }
-        return new RemoteException(
-                RemoteException.NO_ANSWER, "no answer from " + address() + ": " + shown(Reasons.ofSilence(failure)));
+    private static boolean isEnvelope(JsonNode json) {
+        return json.path("code").isInt() && json.has("data");
     }
 
-    private RemoteException refusal(Call call, int status, byte[] body) {
-        String reason = status / 100 == 3 ? "a redirect, which is not followed" : shown(Reasons.ofRefusal(body));
+    private static JsonNode data(JsonNode json) {
+        return isEnvelope(json) ? json.path("data") : json;
+    }
+
+    private RemoteException refusal(Call call, Endpoint.Answer answer) {
+        int status = answer.status();
+        String reason =
+                status / 100 == 3 ? "a redirect, which is not followed" : shown(Reasons.ofRefusal(answer.body()));
         return new RemoteException(
                 status,
-                address() + " refused " + call + " with status " + status + ": "
-                        + (reason.isEmpty() ? "the answer is not a registry's" : reason));
+                answer.address() + " refused " + call + " with status " + status + ": "
+                        + (reason.isEmpty() ? "the answer is not a registry's" : reason),
+                reason,
+                status >= 500 && !call.repeatable());
     }
 
     /** A server may quote the request in its error. */
     private String shown(String reason) {
+        String header = credentials.authorization();
         String text = reason;
-        for (String secret : List.of(token, login == null ? "" : login.password())) {
+        for (String secret : List.of(header.substring(header.indexOf(' ') + 1), credentials.password())) {
             text = secret.isEmpty() ? text : text.replace(secret, "***");
         }
         return UntrustedText.truncate(text, REASON_MAX);
@@ -302,7 +323,9 @@ public final class RemoteServer {
         Map<Object, T> items = new LinkedHashMap<>();
         int firstTotal = 0;
         for (int number = 1; ; number++) {
-            JsonNode page = call(call.with("pageNo", number));
+            JsonNode answer = call(call.with("pageNo", number));
+            // The catalog of a service has its page beside a summary.
+            JsonNode page = answer.path("instances").isObject() ? answer.path("instances") : answer;
             JsonNode rows =
                     page.path(ROWS.stream().filter(page::has).findFirst().orElse(""));
             int total =

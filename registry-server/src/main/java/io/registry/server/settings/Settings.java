@@ -4,6 +4,7 @@ import io.registry.api.text.HiddenName;
 import io.registry.api.text.SavedText;
 import io.registry.api.text.TypedText;
 import io.registry.server.cli.TransferCommand;
+import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.IpNetworks;
 import java.io.File;
@@ -210,8 +211,10 @@ public final class Settings {
         if (variable) {
             boolean ours =
                     lower.startsWith("registry_") || lower.equals("server_port") || lower.equals("server_address");
-            // The shell that starts a server may also run an import.
-            if (ours && !lower.equalsIgnoreCase(TransferCommand.REMOTE_PASSWORD)) {
+            // The shell that starts a server may also run commands.
+            if (ours
+                    && !lower.equalsIgnoreCase(TransferCommand.REMOTE_PASSWORD)
+                    && !lower.toUpperCase(Locale.ROOT).startsWith(ServerOptions.VARIABLES)) {
                 byLetters.putIfAbsent(letters(lower), given);
             }
         } else if (lower.startsWith(PREFIX) || lower.equals("server.port") || lower.equals("server.address")) {

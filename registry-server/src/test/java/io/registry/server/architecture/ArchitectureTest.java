@@ -52,20 +52,19 @@ class ArchitectureTest {
 
     /**
      * The system's clock; how long a turn took; how long a body and a stop may take; the date that
-     * an error page or an import shows.
+     * an error page or a command shows.
      */
     private static final Set<String> TELL_TIME = Set.of(
             SERVER + "boot.SystemClock",
-            SERVER + "cli.TransferCommand",
+            SERVER + "cli.shell.Terminal",
             SERVER + "core.event.RegistryLoop",
             SERVER + "http.ErrorPage",
             SERVER + "grpc.SdkServer");
 
-    /** The stop of the port waits for clients to go, on the thread that stops the process. An import is no server. */
-    private static final Set<String> SLEEP = Set.of(SERVER + "cli.transfer.Workers", SERVER + "grpc.SdkServer");
+    /** The stop of the port waits for clients to go, on the thread that stops the process. A command is no server. */
+    private static final Set<String> SLEEP = Set.of(SERVER + "cli.shell.Workers", SERVER + "grpc.SdkServer");
 
-    private static final Set<String> MAKE_THREADS =
-            Set.of(SERVER + "boot.NodeThreads", SERVER + "cli.transfer.Workers");
+    private static final Set<String> MAKE_THREADS = Set.of(SERVER + "boot.NodeThreads", SERVER + "cli.shell.Workers");
 
     /**
      * The ids of a node and of a namespace, which are made once and kept; the id derived from the name of a cluster,
@@ -79,14 +78,8 @@ class ArchitectureTest {
             SERVER + "auth.Secrets");
 
     /** Commands of the command line, which have no log; what is shown once and must be in no log; audit lines. */
-    private static final Set<String> PRINT = Set.of(
-            SERVER + "cli.AboutCommand",
-            SERVER + "cli.BackupCommand",
-            SERVER + "cli.ForceNewClusterCommand",
-            SERVER + "cli.StatusCommand",
-            SERVER + "cli.TransferCommand",
-            SERVER + "boot.NodeAuth",
-            SERVER + "boot.NodeDiagnostics");
+    private static final Set<String> PRINT =
+            Set.of(SERVER + "cli.shell.Terminal", SERVER + "boot.NodeAuth", SERVER + "boot.NodeDiagnostics");
 
     private static final Set<String> READ_HEAP_SIZE = Set.of(SERVER + "settings.HeapShares");
 

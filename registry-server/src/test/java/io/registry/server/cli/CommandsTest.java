@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.boot.RegistryServer;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,9 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -61,17 +67,22 @@ class CommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            status --sever=a:1              | status: --sever: unknown option (expected: --server or --user)
+            status --sever=a:1              | status: --sever: unknown option (expected: --server or --user or
             status --server                 | status: --server: no value (expected: --server=VALUE)
-            status a:1                      | status: a:1: unexpected argument (expected: only options)
+            status --user nacos hush        | status: unexpected argument (expected: only options)
             status --user=a --user b        | status: --user: given twice (expected: once)
-            status --server=a:1,b:1         | status: --server: a:1,b:1 (expected: one address; any member will do)
+            status --server=a:hush,x@b:1    | status: --server: contains a login
+            status --server=nacos:hush      | status: --server: nacos:... (expected: HOST:PORT
+            status --server --token=hush    | status: --server: no value
+            status --server --password=hush | status: --server: no value
+            status -phush                   | status: -p: unknown option
+            status --server=                | status: --server: no value
             status --server=a:70000         | status: --server: a:70000 (expected: HOST:PORT, [IPV6]:PORT, or an http
             status --server=nacos:hush@a:1  | status: --server: contains a login
             backup                          | backup: FILE: missing (expected: one path)
             backup --allow-stale=no f       | backup: --allow-stale: has a value (expected: none)
             restore --password=hush f       | restore: --password: unknown option
-            verify-backup a b               | verify-backup: FILE: a, b (expected: one path)
+            verify-backup a b               | verify-backup: unexpected argument (expected: only FILE)
             force-new-cluster -y data       | force-new-cluster: -y: unknown option (expected: --yes)
             """)
     void aUsageErrorGivesItsReason(String line, String reason) {
@@ -120,7 +131,7 @@ class CommandsTest {
             calls.add(login ? "login" : "anonymous");
             RecordedNacos.send(exchange, login ? withLogin : without, "{\"data\":[]}");
         })) {
-            assertThat(run(Map.of(AdminClient.PASSWORD, "hush"), "status", "--server=" + server.address())
+            assertThat(run(Map.of(ServerOptions.ADMIN_PASSWORD, "hush"), "status", "--server=" + server.address())
                             .output())
                     .contains(printed);
         }
@@ -128,11 +139,37 @@ class CommandsTest {
     }
 
     @Test
+    void theVariableThatSetThePasswordAlsoLogsInAtTheSecondAddress(TestServer server, @TempDir Path directory) {
+        Ended ended = run(
+                Map.of(ServerOptions.ADMIN_PASSWORD, Administrator.PASSWORD + " \r"),
+                "backup",
+                "--server=127.0.0.1:" + Ports.free() + "," + server.address(),
+                directory.resolve("saved").toString());
+
+        assertThat(ended.status()).as(ended.output()).isZero();
+    }
+
+    @Test
+    void aDenialIsOneSentence(TestServer server, @TempDir Path directory) {
+        Ended ended = run(
+                Map.of(ServerOptions.PASSWORD, "hush"),
+                "backup",
+                "--user=nobody",
+                "--server=" + server.address(),
+                directory.resolve("saved").toString());
+
+        assertThat(ended.status()).isOne();
+        assertThat(ended.output())
+                .startsWith("backup failed: refused with status 403: user not found!")
+                .doesNotContain("{");
+    }
+
+    @Test
     void aServerThatIsDownIsNamed() {
         String address = "127.0.0.1:" + Ports.free();
 
         assertThat(run("status", "--server=" + address).output())
-                .startsWith("status failed: no answer from http://" + address + "/nacos/: cannot connect (expected: ");
+                .startsWith("status failed: no answer from " + address + ": cannot connect (expected: ");
     }
 
     @Test
@@ -204,9 +241,10 @@ class CommandsTest {
     private static Ended run(Map<String, String> environment, String... args) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        int status = StatusCommand.isMeant(args)
-                ? StatusCommand.run(args, out, environment)
-                : BackupCommand.isMeant(args) ? BackupCommand.run(args, out) : ForceNewClusterCommand.run(args, out);
+        Map<String, String> variables = new HashMap<>(environment);
+        // No test may reach a server on the default port.
+        variables.put(ServerOptions.SERVER, "no address");
+        int status = Commands.run(args, new Terminal(InputStream.nullInputStream(), out, out, variables, Set.of()));
         return new Ended(status, printed.toString(StandardCharsets.UTF_8).strip());
     }
 }

@@ -4,6 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
+import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -12,6 +13,7 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -24,8 +26,11 @@ record Side(String address, String password, RemoteServer server) {
 
     static Side of(String address, String password) {
         try {
-            RemoteServer.Endpoint endpoint = new RemoteServer.Endpoint(
-                    AdminClient.http(), URI.create("http://" + address + "/nacos/"), Duration.ofMinutes(1), 64 << 20);
+            Endpoint endpoint = new Endpoint(
+                    Endpoint.http(false).build(),
+                    List.of(URI.create("http://" + address + "/nacos/")),
+                    Duration.ofMinutes(1),
+                    64 << 20);
             return new Side(address, password, RemoteServer.at(endpoint).loggedIn("nacos", password));
         } catch (RemoteException | InterruptedException e) {
             throw new AssertionError(e);

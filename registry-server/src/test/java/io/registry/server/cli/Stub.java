@@ -3,6 +3,7 @@ package io.registry.server.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.registry.server.remote.Endpoint;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,7 +17,7 @@ import java.util.function.UnaryOperator;
 /** An HTTP server that gives the answers which no server of this build does. */
 final class Stub implements AutoCloseable {
 
-    private static final HttpClient HTTP = AdminClient.http();
+    private static final HttpClient HTTP = Endpoint.http(false).build();
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 

@@ -1009,7 +1009,7 @@ class TransferTest {
             import --from=nacos:hush@a:1             | --from: contains a login (expected: the user in --remote-user
             import --from=db/config.sql              | for a SQL dump see docs/reference/import.md#from-a-database-dump
             import --from=a:1 --password=hush        | --password: unknown option
-            import --from=127.0.0.1:8848             | --from: the same as --server
+            import --from=a:1 --server=b:1,a:1       | --from: the same as --server
             import --from=a:1 --only=entry           | --only: 'entry' (expected: entries, services or users)
             import --from=a:1 --namespaces=a,,b      | --namespaces: '' (expected: ids
             import --from=a:1 --follow --dry-run     | --follow: has no effect

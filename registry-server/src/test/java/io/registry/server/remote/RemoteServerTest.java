@@ -34,7 +34,7 @@ class RemoteServerTest {
         stub.createContext("/v3/admin/core/state", exchange -> send(exchange, 200, "{\"version\":\"3.0.3\"}"));
         stub.start();
         URI base = URI.create("http://127.0.0.1:" + stub.getAddress().getPort() + "/");
-        server = RemoteServer.at(new RemoteServer.Endpoint(HTTP, base, Duration.ofMinutes(1), BYTES_MAX));
+        server = RemoteServer.at(new Endpoint(HTTP, List.of(base), Duration.ofMinutes(1), BYTES_MAX));
     }
 
     @AfterEach
@@ -75,7 +75,7 @@ class RemoteServerTest {
     }
 
     @Test
-    void aBodyThatNeverEndsTimesOut() {
+    void aBodyThatNeverEndsTimesOut() throws IOException {
         stub.createContext("/call", exchange -> {
             exchange.sendResponseHeaders(200, 10);
             exchange.getResponseBody().flush();

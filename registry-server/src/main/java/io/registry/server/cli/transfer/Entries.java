@@ -1,5 +1,6 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.server.cli.shell.Workers;
 import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.persistent.ConfigKey;

@@ -2,6 +2,7 @@ package io.registry.server.cli.transfer;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;

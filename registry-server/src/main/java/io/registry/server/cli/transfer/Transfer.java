@@ -1,5 +1,6 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.registry.server.cli.transfer;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Glob;
+import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;

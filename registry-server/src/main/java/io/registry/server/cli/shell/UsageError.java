@@ -1,11 +1,11 @@
-package io.registry.server.cli;
+package io.registry.server.cli.shell;
 
 /** A command was given wrong arguments. The message names the argument and the rule. */
-final class UsageError extends Exception {
+public final class UsageError extends Exception {
 
     private static final long serialVersionUID = 1L;
 
-    UsageError(String message) {
+    public UsageError(String message) {
         super(message);
     }
 }

@@ -1,11 +1,11 @@
-package io.registry.server.cli;
+package io.registry.server.cli.shell;
 
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 
 /** Reads the value of an option that names a server. */
-final class ServerUrl {
+public final class ServerUrl {
 
     private static final int PORT_MAX = 65_535;
 
@@ -15,7 +15,8 @@ final class ServerUrl {
      * Returns the URL of the context path, with a slash at its end. Accepts {@code host:port} and any URL of the
      * server, such as the console's. A path before {@code /nacos} is that of a proxy, and stays.
      */
-    static URI parse(String option, String server, String userOption, String passwordVariable) throws UsageError {
+    public static URI parse(String option, String server, String userOption, String passwordVariable)
+            throws UsageError {
         if (server.contains("@")) {
             throw new UsageError(option + ": contains a login (expected: the user in " + userOption
                     + ", and the password in the environment variable " + passwordVariable + ")");
@@ -40,7 +41,9 @@ final class ServerUrl {
     }
 
     private static UsageError malformed(String option, String text) {
-        return new UsageError(option + ": " + text + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
+        // What follows a colon and is no port may be a password.
+        String shown = text.replaceFirst(":(?!//|\\d{1,5}(/|$)).*", ":...");
+        return new UsageError(option + ": " + shown + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
                 + (text.contains("_") ? "; a host name has no underscore)" : ")"));
     }
 }

@@ -1,4 +1,4 @@
-package io.registry.server.cli.transfer;
+package io.registry.server.cli.shell;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -13,20 +13,20 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of a transfer. A server commits concurrent writes together, so they are much faster than one. */
-final class Workers implements AutoCloseable {
+/** The threads of a command. A server commits concurrent writes together, so they are much faster than one. */
+public final class Workers implements AutoCloseable {
 
-    static final int THREADS = 16;
+    public static final int THREADS = 16;
 
     @FunctionalInterface
-    interface Task<T> {
+    public interface Task<T> {
         void run(T item) throws IOException, InterruptedException;
     }
 
     private final ExecutorService pool = Executors.newFixedThreadPool(THREADS);
 
     /** Runs the task for each item and waits. After a failure, no further item is begun. */
-    <T> void each(Collection<T> items, int threads, Task<T> task) throws IOException, InterruptedException {
+    public <T> void each(Collection<T> items, int threads, Task<T> task) throws IOException, InterruptedException {
         Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
         Callable<Boolean> worker = () -> {
             try {
@@ -39,18 +39,27 @@ final class Workers implements AutoCloseable {
             }
         };
         for (Future<Boolean> done : pool.invokeAll(Collections.nCopies(threads, worker))) {
-            try {
-                done.get();
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof IOException failure) {
-                    throw failure;
-                }
-                throw new IllegalStateException(e.getCause());
-            }
+            await(done);
         }
     }
 
-    static void pause(Duration time) throws InterruptedException {
+    public <T> Future<T> begin(Callable<T> task) {
+        return pool.submit(task);
+    }
+
+    /** Waits for a task, and throws what it threw. */
+    public static void await(Future<?> task) throws IOException, InterruptedException {
+        try {
+            task.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    public static void pause(Duration time) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(time.toMillis());
     }
 

@@ -1,0 +1,205 @@
+package io.registry.server.cli;
+
+import io.registry.api.error.RegistryException;
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Printable;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The table of commands. Picocli sees only the one that is named, since reading a class's annotations takes time. */
+public final class Commands {
+
+    private static final int HELP_WIDTH = 100;
+
+    /** {@code type} is null for a group of commands. */
+    private record Row(String name, @Nullable Class<? extends Subcommand> type, String summary, List<Row> members) {}
+
+    private Commands() {}
+
+    private static List<Row> table() {
+        return List.of(
+                row("status", StatusCommand.class),
+                row("backup", BackupCommands.Backup.class),
+                row("verify-backup", BackupCommands.Verify.class),
+                row("restore", BackupCommands.Restore.class),
+                row("force-new-cluster", ForceNewClusterCommand.class),
+                row("import", TransferCommand.Import.class),
+                row("export", TransferCommand.Export.class),
+                row("completion", Completion.class));
+    }
+
+    private static Row row(String name, Class<? extends Subcommand> type) {
+        return new Row(name, type, "", List.of());
+    }
+
+    @Command(
+            description = {
+                "Prints the completion script for bash and zsh.",
+                "Load it with: source <(registry completion)"
+            })
+    static final class Completion implements Subcommand {
+        @Override
+        public int run(Terminal terminal) {
+            terminal.out().print(AutoComplete.bash("registry", parser(List.of())));
+            return 0;
+        }
+    }
+
+    /** Returns whether the arguments ask for anything but a server. */
+    public static boolean isMeant(String[] args) {
+        return namesCommand(args) || AboutCommand.isMeant(args);
+    }
+
+    private static boolean namesCommand(String[] args) {
+        return args.length > 0 && !args[0].startsWith("-") && find(table(), args[0]) != null;
+    }
+
+    private static @Nullable Row find(List<Row> rows, String name) {
+        for (Row row : rows) {
+            if (row.name().equals(name)) {
+                return row;
+            }
+        }
+        return null;
+    }
+
+    /** Runs a command, and ends the process. */
+    public static void runAndExit(String[] args) {
+        System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+        int code = run(args, Terminal.ofProcess());
+        // The JVM would wait 300 ms for the selector thread of the HTTP client, which Java 17 cannot close.
+        Thread.currentThread().getThreadGroup().interrupt();
+        System.exit(code);
+    }
+
+    /** Returns the exit code. */
+    public static int run(String[] args, Terminal terminal) {
+        if (!namesCommand(args)) {
+            terminal.out().println(AboutCommand.answer(args));
+            return 0;
+        }
+        ParseResult parsed;
+        try {
+            parsed = parser(List.of(args)).parseArgs(args);
+        } catch (ParameterException e) {
+            return refuse(e.getCommandLine(), UsageErrors.describe(e), terminal);
+        }
+        while (parsed.hasSubcommand() && !parsed.isUsageHelpRequested() && !parsed.isVersionHelpRequested()) {
+            parsed = parsed.subcommand();
+        }
+        CommandLine line = parsed.commandSpec().commandLine();
+        if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
+            terminal.out()
+                    .println(
+                            parsed.isUsageHelpRequested()
+                                    ? line.getUsageMessage().stripTrailing()
+                                    : AboutCommand.versionLine());
+            return 0;
+        }
+        return parsed.commandSpec().userObject() instanceof Subcommand command
+                ? execute(command, parsed, terminal)
+                : refuse(line, UsageErrors.noCommand(parsed.commandSpec()), terminal);
+    }
+
+    private static int execute(Subcommand command, ParseResult parsed, Terminal terminal) {
+        CommandLine line = parsed.commandSpec().commandLine();
+        String reason;
+        try {
+            UsageErrors.check(parsed);
+            int code = command.run(terminal);
+            if (command.printsReport() || !terminal.out().checkError()) {
+                return code;
+            }
+            reason = "cannot write to standard output";
+        } catch (UsageError e) {
+            return refuse(line, String.valueOf(e.getMessage()), terminal);
+        } catch (IOException e) {
+            reason = CommandFailure.describe(e);
+        } catch (RegistryException e) {
+            reason = String.valueOf(e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            reason = "interrupted";
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // The JVM's own exit code, 1, would tell a pipeline that the command has an answer.
+            reason = e
+                    + Arrays.stream(e.getStackTrace())
+                            .limit(1)
+                            .map(frame -> " at " + frame)
+                            .collect(Collectors.joining());
+        }
+        errors(line, terminal).println(Printable.line(name(line) + " failed: " + reason));
+        return command.failureCode();
+    }
+
+    private static int refuse(CommandLine line, String reason, Terminal terminal) {
+        PrintStream errors = errors(line, terminal);
+        errors.println(Printable.line(name(line) + ": " + reason));
+        errors.print(line.getHelp().fullSynopsis());
+        return Subcommand.ERROR;
+    }
+
+    private static PrintStream errors(CommandLine line, Terminal terminal) {
+        return line.getCommandSpec().userObject() instanceof Subcommand command && command.printsReport()
+                ? terminal.out()
+                : terminal.err();
+    }
+
+    private static String name(CommandLine line) {
+        return line.getCommandSpec().qualifiedName().replaceFirst("^registry ", "");
+    }
+
+    /** Returns a line for each command. */
+    static String list() {
+        return parser(List.of()).getHelp().commandList();
+    }
+
+    private static CommandLine parser(List<String> words) {
+        return parser(new Row("registry", null, "", table()), words)
+                .setExpandAtFiles(false)
+                .setPosixClusteredShortOptionsAllowed(false)
+                .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+    }
+
+    private static CommandLine parser(Row row, List<String> words) {
+        CommandSpec spec = row.type() == null ? CommandSpec.create() : CommandSpec.forAnnotatedObject(row.type());
+        if (row.type() == null) {
+            spec.usageMessage().description(row.summary());
+        }
+        spec.name(row.name())
+                .addOption(OptionSpec.builder("-h", "-?", "--help")
+                        .usageHelp(true)
+                        .description("Prints this help.")
+                        .build())
+                .addOption(OptionSpec.builder("-V", "--version")
+                        .versionHelp(true)
+                        .hidden(true)
+                        .build());
+        spec.usageMessage()
+                .synopsisHeading("usage: ")
+                .sortOptions(false)
+                .sortSynopsis(false)
+                .width(HELP_WIDTH);
+        CommandLine line = new CommandLine(spec);
+        Row named = words.isEmpty() ? null : find(row.members(), words.get(0));
+        for (Row member : named == null ? row.members() : List.of(named)) {
+            line.addSubcommand(
+                    member.name(), parser(member, named == null ? List.of() : words.subList(1, words.size())));
+        }
+        return line;
+    }
+}

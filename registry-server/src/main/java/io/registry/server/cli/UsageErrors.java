@@ -1,0 +1,97 @@
+package io.registry.server.cli;
+
+import io.registry.server.cli.shell.UsageError;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** Says what is wrong with a command line. Unlike picocli's messages, these quote no value, which may be a password. */
+final class UsageErrors {
+
+    private UsageErrors() {}
+
+    static String describe(ParameterException error) {
+        CommandSpec command = error.getCommandLine().getCommandSpec();
+        if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
+            String argument = unmatched.getUnmatched().get(0);
+            if (argument.startsWith("-") && argument.length() > 1) {
+                String name = argument.replaceFirst("(?s)^(--[\\w.-]*|-.).*", "$1");
+                List<String> known = command.options().stream()
+                        .filter(option -> !option.usageHelp() && !option.versionHelp())
+                        .map(OptionSpec::longestName)
+                        .toList();
+                return name + ": unknown option (expected: " + (known.isEmpty() ? "none" : String.join(" or ", known))
+                        + ")";
+            }
+            String operands = command.positionalParameters().stream()
+                    .map(ArgSpec::paramLabel)
+                    .collect(Collectors.joining(" "));
+            return !command.subcommands().isEmpty()
+                    ? noCommand(command)
+                    : "unexpected argument (expected: only " + (operands.isEmpty() ? "options" : operands) + ")";
+        }
+        if (error instanceof CommandLine.MissingParameterException missing) {
+            return missing(missing.getMissing().get(0));
+        }
+        if (error instanceof CommandLine.OverwrittenOptionException twice) {
+            return name(twice.getOverwritten()) + ": given twice (expected: once)";
+        }
+        ArgSpec argument = error.getArgSpec();
+        if (argument == null) {
+            return "an option has a value that it does not take";
+        }
+        return name(argument)
+                + (argument.type() == boolean.class
+                        ? ": has a value (expected: none)"
+                        : ": malformed (expected: " + kind(argument) + ")");
+    }
+
+    static String noCommand(CommandSpec group) {
+        return "no such command (expected: "
+                + String.join(" or ", group.subcommands().keySet()) + ")";
+    }
+
+    /** Refuses what picocli accepts: the empty value of an unset shell variable, and an option in place of a value. */
+    static void check(ParseResult parsed) throws UsageError {
+        List<String> words = parsed.originalArgs();
+        for (ArgSpec argument : parsed.matchedArgs()) {
+            if (argument.type() == boolean.class) {
+                if (words.stream().anyMatch(word -> word.startsWith(name(argument) + "="))) {
+                    throw new UsageError(name(argument) + ": has a value (expected: none)");
+                }
+                continue;
+            }
+            for (String value : argument.originalStringValues()) {
+                if (value.isBlank() || argument.isOption() && value.matches("--[a-z].*") && words.contains(value)) {
+                    throw new UsageError(missing(argument));
+                }
+                // The JVM has replaced the bytes that the locale cannot decode.
+                if (value.indexOf('\ufffd') >= 0) {
+                    throw new UsageError(name(argument)
+                            + ": unreadable characters (expected: a locale that has them, such as LC_ALL=C.UTF-8)");
+                }
+            }
+        }
+    }
+
+    private static String missing(ArgSpec argument) {
+        return name(argument)
+                + (argument.isOption()
+                        ? ": no value (expected: " + name(argument) + "=VALUE)"
+                        : ": missing (expected: " + kind(argument) + ")");
+    }
+
+    private static String kind(ArgSpec argument) {
+        return argument.type() == Path.class ? "one path" : argument.type() == long.class ? "a number" : "one value";
+    }
+
+    private static String name(ArgSpec argument) {
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+    }
+}
