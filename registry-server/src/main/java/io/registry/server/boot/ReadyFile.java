@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +21,8 @@ final class ReadyFile {
 
     private final Path file;
     private final BooleanSupplier ready;
-    private boolean closed;
+    private final Lock lock = new ReentrantLock();
+    private volatile boolean closed;
     private boolean failing;
 
     ReadyFile(Path file, BooleanSupplier ready) {
@@ -31,12 +34,13 @@ final class ReadyFile {
         var unused = scheduler.scheduleWithFixedDelay(this::update, 0, 1, TimeUnit.SECONDS);
     }
 
-    synchronized void close() {
+    void close() {
         closed = true;
         update();
     }
 
-    synchronized void update() {
+    void update() {
+        lock.lock();
         try {
             if (Files.exists(file) && !(Files.isRegularFile(file) && Files.size(file) == 0)) {
                 warn("something else has this name");
@@ -50,6 +54,8 @@ final class ReadyFile {
             failing = false;
         } catch (IOException e) {
             warn(e.toString());
+        } finally {
+            lock.unlock();
         }
     }
 
