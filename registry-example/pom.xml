@@ -170,8 +170,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait, for what a program shows after some seconds. -->
-          <forkCount>2</forkCount>
-          <!-- ExamplesIT takes as long as the others together. -->
+          <forkCount>3</forkCount>
+          <!-- ExamplesIT is the longest, and must start first. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <tests.project.version>${project.version}</tests.project.version>

@@ -391,8 +391,8 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <!-- Most of these tests wait, for a server's start or for what it does after some seconds. -->
           <forkCount>3</forkCount>
-          <!-- The longest classes are in the packages compat and fault; they must not start last. -->
-          <runOrder>alphabetical</runOrder>
+          <!-- The longest class is in the package fault; it must not start late. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <!-- The clients' jars are resolved by the Maven that runs this build, as it is set up. -->
             <foreign.dependency-plugin>${dependency-plugin.version}</foreign.dependency-plugin>

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ImageIT {
 
     private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(500);
     private static final String CONFIGS = "http://127.0.0.1:8848/nacos/v1/cs/configs?dataId=a&group=b";
 
     private static Image image;
@@ -105,7 +106,7 @@ class ImageIT {
         assertThat(exec(container, "curl", "-fsSk", url).status()).isNotZero();
         assertThat(proc(container, "maps")).contains("tcnative");
         output(container, "sh", "-c", "kill -STOP " + container.pid());
-        Await.until("an unhealthy container", SOON, () -> !isHealthy(container));
+        Await.until("an unhealthy container", SOON, POLL, () -> !isHealthy(container));
     }
 
     @Test
@@ -192,7 +193,7 @@ class ImageIT {
 
     private Process serve(String... arguments) throws IOException {
         Process container = start(arguments);
-        Await.until("a healthy container", SOON, () -> {
+        Await.until("a healthy container", SOON, POLL, () -> {
             assertThat(container.isAlive()).as(this::log).isTrue();
             return log().contains("INFO") && isHealthy(container);
         });

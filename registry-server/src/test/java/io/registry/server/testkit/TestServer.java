@@ -36,6 +36,9 @@ public final class TestServer implements AutoCloseable {
     /** The first start of a build makes an archive of classes, which a busy machine takes long for. */
     private static final Duration START_MAX = Duration.ofMinutes(3);
 
+    /** Each probe takes processor time from the servers that are starting. */
+    private static final Duration READY_POLL = Duration.ofMillis(150);
+
     /** Where active checks may go. */
     private static final String CHECKED = "--registry.health-check.networks=";
 
@@ -110,14 +113,14 @@ public final class TestServer implements AutoCloseable {
         return List.of("sh", SCRIPT.toString());
     }
 
-    /** Returns the command that runs the server's jar with a heap of so many megabytes, to which arguments are added. */
-    public static List<String> java(int megabytes) {
+    /** The same with a heap of so many megabytes, for commands. From the class archive they start faster than by the jar. */
+    public static List<String> script(int megabytes) {
         return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + megabytes + "m",
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                JAR.toAbsolutePath().toString());
+                "env",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "JAVA_OPTS=" + Starter.ofScript(megabytes).javaOptions(),
+                "sh",
+                SCRIPT.toString());
     }
 
     /** Prepares a server at a place, for {@link #launch}. */
@@ -270,7 +273,7 @@ public final class TestServer implements AutoCloseable {
                 throw new IllegalStateException("server failed to start\n" + log(), e);
             }
         }
-        Await.until("server ready at " + address() + ", see " + logFile(), timeout, () -> {
+        Await.until("server ready at " + address() + ", see " + logFile(), timeout, READY_POLL, () -> {
             if (!isAlive()) {
                 throw new IllegalStateException(
                         "server ended with status " + running().exitValue() + "\n" + log());

@@ -24,7 +24,9 @@ class KilledMembersIT {
     private static final int WRITERS = 6;
     private static final int NODES = 3;
 
+    /** {@code PersistentFaultIT} also kills all members amid writes. */
     @Test
+    @Tag("long")
     void noAcknowledgedWriteIsLost() {
         killAndCompare(round -> round < 1, 1);
     }

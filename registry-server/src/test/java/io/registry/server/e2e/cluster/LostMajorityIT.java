@@ -103,7 +103,7 @@ class LostMajorityIT {
     }
 
     private static Run force(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(TestServer.java(128));
+        List<String> command = new ArrayList<>(TestServer.script(128));
         command.add("force-new-cluster");
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -116,7 +116,7 @@ class ProblemsIT {
     private record Ended(int status, String output) {}
 
     private static Ended status(String server) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(TestServer.java(256));
+        List<String> command = new ArrayList<>(TestServer.script(256));
         command.addAll(List.of("status", "--server=" + server));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD);

@@ -310,7 +310,7 @@ class BackupIT {
     private record Ended(int status, String output) {}
 
     private static Ended command(String... args) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(TestServer.java(512));
+        List<String> command = new ArrayList<>(TestServer.script(512));
         command.addAll(List.of(args));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("REGISTRY_ACCESS_ADMIN_PASSWORD", Administrator.PASSWORD);
