@@ -76,6 +76,7 @@
     <dnsjava.version>3.7.0</dnsjava.version>
     <jspecify.version>1.0.0</jspecify.version>
     <archunit.version>1.5.1</archunit.version>
+    <java-diff-utils.version>4.12</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
@@ -217,6 +218,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

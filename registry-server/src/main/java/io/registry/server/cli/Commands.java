@@ -1,6 +1,15 @@
 package io.registry.server.cli;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.cli.config.EditCommand;
+import io.registry.server.cli.config.EntryCommand;
+import io.registry.server.cli.config.FolderCommand;
+import io.registry.server.cli.config.ListCommand;
+import io.registry.server.cli.config.PullCommand;
+import io.registry.server.cli.naming.DrainCommand;
+import io.registry.server.cli.naming.InstanceCommand;
+import io.registry.server.cli.naming.InstancesCommand;
+import io.registry.server.cli.naming.ServicesCommand;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Subcommand;
@@ -32,6 +41,33 @@ public final class Commands {
 
     private static List<Row> table() {
         return List.of(
+                row("services", ServicesCommand.class),
+                row("instances", InstancesCommand.class),
+                row("explain", InstanceCommand.Explain.class),
+                row("disable", InstanceCommand.Disable.class),
+                row("enable", InstanceCommand.Enable.class),
+                row("drain", DrainCommand.Drain.class),
+                row("undrain", DrainCommand.Undrain.class),
+                group(
+                        "config",
+                        "Reads and writes configuration entries, singly or as a folder.",
+                        row("list", ListCommand.class),
+                        row("get", EntryCommand.Get.class),
+                        row("put", EntryCommand.Put.class),
+                        row("edit", EditCommand.class),
+                        row("delete", EntryCommand.Delete.class),
+                        row("history", EntryCommand.History.class),
+                        row("rollback", EntryCommand.Rollback.class),
+                        row("pull", PullCommand.class),
+                        row("diff", FolderCommand.Diff.class),
+                        row("apply", FolderCommand.Apply.class)),
+                group(
+                        "token",
+                        "Creates, lists and revokes API tokens.",
+                        row("create", TokenCommand.Create.class),
+                        row("list", TokenCommand.ListAll.class),
+                        row("revoke", TokenCommand.Revoke.class)),
+                row("members", MembersCommand.class),
                 row("status", StatusCommand.class),
                 row("backup", BackupCommands.Backup.class),
                 row("verify-backup", BackupCommands.Verify.class),
@@ -40,6 +76,10 @@ public final class Commands {
                 row("import", TransferCommand.Import.class),
                 row("export", TransferCommand.Export.class),
                 row("completion", Completion.class));
+    }
+
+    private static Row group(String name, String summary, Row... members) {
+        return new Row(name, null, summary, List.of(members));
     }
 
     private static Row row(String name, Class<? extends Subcommand> type) {
@@ -171,6 +211,7 @@ public final class Commands {
     private static CommandLine parser(List<String> words) {
         return parser(new Row("registry", null, "", table()), words)
                 .setExpandAtFiles(false)
+                .setInterpolateVariables(false)
                 .setPosixClusteredShortOptionsAllowed(false)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
     }

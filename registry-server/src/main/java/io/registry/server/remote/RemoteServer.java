@@ -183,11 +183,6 @@ public final class RemoteServer {
         return parse(call, authorized(call, false));
     }
 
-    /** Returns the body of a successful response. */
-    public byte[] bytes(Call call) throws RemoteException, InterruptedException {
-        return authorized(call, false).body();
-    }
-
     /** Opens the body of a successful response, which has no bounds. */
     public Endpoint.Download download(Call call) throws RemoteException, InterruptedException {
         return Objects.requireNonNull(authorized(call, true).download());

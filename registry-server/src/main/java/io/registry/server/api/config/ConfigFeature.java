@@ -38,6 +38,7 @@ public final class ConfigFeature implements Feature {
         new ConfigRoutes(node.configuration(), polls, longTexts, node.policy(), node.nanos(), node.audit())
                 .addTo(routes);
         listeners.addTo(routes);
+        new CheckRoutes(node.configuration()).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts).addTo(routes);
         new HistoryImportRoutes(new ConfigCalls(node.configuration(), node.audit())).addTo(routes);

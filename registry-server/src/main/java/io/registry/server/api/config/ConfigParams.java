@@ -4,8 +4,10 @@ import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -47,6 +49,10 @@ final class ConfigParams {
     static final Subject ALL_ENTRIES =
             call -> Resource.of(new ConfigKey(call.params().get(NAMESPACE), Resource.ALL, Resource.ALL));
 
+    static final Param.Given<Boolean> CONSISTENT = Param.bool(
+                    "consistent", "If true, shows every write that any member has acknowledged. This needs a majority.")
+            .orElse(false);
+
     static final int IDS_MAX = 10_000;
 
     private static final Param<String> ID_LIST =
@@ -67,6 +73,12 @@ final class ConfigParams {
             ID_LIST);
 
     private ConfigParams() {}
+
+    static void catchUpIfAsked(HttpCall call, ConfigOperator configuration) {
+        if (call.params().get(CONSISTENT)) {
+            call.await(configuration.catchUp());
+        }
+    }
 
     /** Reads the id of an entry, also with the highest bit that lists of version 0.1 showed. */
     static long id(String name, String text) {

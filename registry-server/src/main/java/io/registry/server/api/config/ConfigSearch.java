@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
@@ -80,6 +81,14 @@ final class ConfigSearch {
         this.longTexts = longTexts;
         this.configuration = configuration;
         this.policy = policy;
+    }
+
+    /** Waits outside the limit on scans. */
+    Handler consistentIfAsked(Handler scan) {
+        return call -> {
+            ConfigParams.catchUpIfAsked(call, configuration);
+            return scan.handle(call);
+        };
     }
 
     /** Returns a page of {@link EntryRow}s, from the namespaces that the caller may read as a whole. */

@@ -94,11 +94,12 @@ final class EntryOperations {
         return Operation.of(
                         "Returns an entry with its details, or code 20004 if it is absent.",
                         call -> detail(call, absentStatus))
-                .params(ConfigParams.KEY, ConfigCalls.TAG)
+                .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
                 .returns(EntryRow.class);
     }
 
     private Response detail(HttpCall call, int absentStatus) {
+        ConfigParams.catchUpIfAsked(call, calls.configuration());
         ConfigEntry entry = calls.get(call);
         return entry == null
                 ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)

@@ -25,8 +25,8 @@ final class ListOperations {
     Operation listOperation(Routes routes) {
         return Operation.of(
                         "Lists entries, without their texts.",
-                        routes.limited(call -> ResultBody.success(search.list(call, false))))
-                .params(ConfigSearch.LIST)
+                        search.consistentIfAsked(routes.limited(call -> ResultBody.success(search.list(call, false)))))
+                .params(ConfigSearch.LIST, ConfigParams.CONSISTENT)
                 .returns(Page.class, EntryRow.class);
     }
 

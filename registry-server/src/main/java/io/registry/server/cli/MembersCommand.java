@@ -1,0 +1,46 @@
+package io.registry.server.cli;
+
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Call;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import tools.jackson.databind.JsonNode;
+
+@Command(description = "Lists the members of the cluster.")
+final class MembersCommand implements Subcommand {
+
+    @Mixin
+    Format format = new Format();
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Override
+    public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        JsonNode members = server.connect(terminal)
+                .call(Call.get("v3/admin/core/state/summary"))
+                .path("members");
+        if (!members.isArray()) {
+            throw new CommandFailure(CommandFailure.NO_REGISTRY);
+        }
+        format.print(
+                terminal,
+                members.values(),
+                new Table()
+                        .column("ADDRESS", "/address")
+                        .column("ID", "/id")
+                        .column("ROLE", row -> row.path("leader").asBoolean(false) ? "leader" : "follower")
+                        .column("STATUS", row -> row.at("/figures/status").asString("no answer"))
+                        .column("CONNECTIONS", "/figures/connections")
+                        .column("VERSION", "/figures/version")
+                        .timeColumn("STARTED", "/figures/startedMillis"));
+        return 0;
+    }
+}

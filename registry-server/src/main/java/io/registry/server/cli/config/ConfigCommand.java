@@ -1,0 +1,37 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.cli.shell.NamespaceOption;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import java.io.IOException;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that the {@code config} commands share. */
+abstract class ConfigCommand implements Subcommand {
+
+    @Mixin
+    NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    static final class Message {
+        @Option(
+                names = {"-m", "--message"},
+                paramLabel = "TEXT",
+                description = "The reason, which the history shows.")
+        String text = "";
+    }
+
+    static final class SyntaxCheck {
+        @Option(names = "--no-syntax-check", description = "Also takes malformed YAML, JSON, XML and properties.")
+        boolean off;
+    }
+
+    final EntryStore store(Terminal terminal, String message) throws UsageError, IOException {
+        return new EntryStore(server.connect(terminal), message);
+    }
+}

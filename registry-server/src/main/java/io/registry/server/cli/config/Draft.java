@@ -1,0 +1,125 @@
+package io.registry.server.cli.config;
+
+import io.registry.api.text.SavedText;
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.syntax.Syntax;
+import io.registry.server.syntax.SyntaxError;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an entry is to become.
+ *
+ * @param details some of {@link Entry#DETAILS}, and the data key of a ciphertext; the others stay as they are
+ */
+record Draft(ConfigKey key, String text, Map<String, String> details) {
+
+    /** No server takes a longer text, whatever its settings. */
+    static final int BYTES_MAX = 10 << 20;
+
+    static String read(Path file, int bytesMax) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, bytesMax);
+        }
+    }
+
+    /** Keeps every byte, also a byte-order mark and line endings. */
+    static String read(InputStream in, int bytesMax) throws IOException {
+        byte[] content = in.readNBytes(bytesMax + 1);
+        if (content.length > bytesMax) {
+            throw new CommandFailure("too large (expected: at most " + bytesMax + " bytes)");
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+        } catch (CharacterCodingException e) {
+            long line = 1
+                    + IntStream.range(0, bytes.position())
+                            .filter(i -> content[i] == '\n')
+                            .count();
+            throw new CommandFailure("line " + line + ": another encoding (expected: UTF-8)");
+        }
+    }
+
+    /** Returns the type that the extension of a data id stands for. */
+    static String typeOf(ConfigKey key) {
+        int dot = key.dataId().lastIndexOf('.');
+        return Objects.requireNonNullElse(
+                dot < 0 ? null : ConfigOperator.type(key.dataId().substring(dot + 1)), "text");
+    }
+
+    static boolean isSecret(ConfigKey key) {
+        return key.dataId().startsWith("cipher-");
+    }
+
+    boolean matches(@Nullable Entry entry) {
+        return entry != null && hasTextOf(entry) && otherDetails(entry).isEmpty();
+    }
+
+    boolean hasTextOf(Entry entry) {
+        return ConfigOperator.md5(text).equals(entry.md5()) || !text.isEmpty() && text.equals(entry.text());
+    }
+
+    List<String> otherDetails(Entry entry) {
+        return Entry.DETAILS.stream()
+                .filter(name -> !entry.field(name).equals(details.getOrDefault(name, entry.field(name))))
+                .toList();
+    }
+
+    /** Makes the checks that need no server. */
+    void check(@Nullable Entry before, boolean syntaxToo, Terminal terminal) throws CommandFailure {
+        if (before != null && hasTextOf(before)) {
+            return;
+        }
+        if (SavedText.stripBom(text).isBlank()) {
+            throw new CommandFailure("empty (expected: some text; an entry cannot be empty)");
+        }
+        if (text.indexOf(0) >= 0 && (before == null || before.text().indexOf(0) < 0)) {
+            throw new CommandFailure("has zero bytes, like UTF-16 (expected: text in UTF-8)");
+        }
+        String dataKey = details.getOrDefault(Entry.DATA_KEY, "");
+        if (before != null
+                && before.showsCiphertext()
+                && (dataKey.isEmpty() || dataKey.equals(before.field(Entry.DATA_KEY)))) {
+            throw new CommandFailure("a client has encrypted the entry (expected: a change through such a client)");
+        }
+        Syntax syntax =
+                Syntax.of(details.getOrDefault("type", before == null ? "" : before.field("type")), key.dataId());
+        if (syntaxToo && syntax != null && dataKey.isEmpty() && !isSecret(key)) {
+            SyntaxError error = syntax.check(text, terminal::nanos);
+            if (error != null) {
+                throw new CommandFailure("line " + error.line() + ", column " + error.column() + ": " + error.message()
+                        + " (expected: well-formed " + syntax.type() + ")");
+            }
+        }
+    }
+
+    /** Returns the parameters of a publication. */
+    Map<String, String> params(@Nullable Entry before) {
+        Map<String, String> params = new HashMap<>(details);
+        params.put("content", text);
+        if (before == null) {
+            params.putIfAbsent("type", typeOf(key));
+        } else if (before.isEncrypted() && ConfigOperator.md5(text).equals(before.md5())) {
+            params.put(Entry.DATA_KEY, before.field(Entry.DATA_KEY));
+        }
+        if (params.remove("appName", "")) {
+            params.put("clearAppName", "true");
+        }
+        return params;
+    }
+}

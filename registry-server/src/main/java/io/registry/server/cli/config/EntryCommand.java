@@ -1,0 +1,216 @@
+package io.registry.server.cli.config;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/** The commands about one entry. */
+public abstract class EntryCommand extends ConfigCommand {
+
+    @Parameters(index = "0", paramLabel = "ENTRY", description = "DATA-ID, or GROUP/DATA-ID.")
+    private String name = "";
+
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description = "Default: DEFAULT_GROUP.")
+    private String group = "";
+
+    @Mixin
+    Format format = new Format();
+
+    final ConfigKey key(Terminal terminal) throws UsageError {
+        int slash = name.indexOf('/');
+        if (slash >= 0 && !group.isEmpty()) {
+            throw new UsageError("--group: has no effect (expected: only if ENTRY names no group)");
+        }
+        String named = slash >= 0 ? name.substring(0, slash) : group.isEmpty() ? ServiceKey.DEFAULT_GROUP : group;
+        return ConfigNames.key(namespace.get(terminal), named, name.substring(slash + 1));
+    }
+
+    final int report(Terminal terminal, ConfigKey key, boolean written, String what) {
+        String result = written ? what : "unchanged";
+        format.print(
+                terminal,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("namespaceId", key.namespace())
+                        .put("groupName", key.group())
+                        .put("dataId", key.dataId())
+                        .put("result", result),
+                result + " " + Entry.name(key));
+        return 0;
+    }
+
+    private static int absent(Terminal terminal, ConfigKey key) {
+        terminal.note(Entry.name(key) + ": no such entry in the namespace " + key.namespace());
+        return 1;
+    }
+
+    @Command(description = {"Prints the text of an entry.", "Exits with 1 if there is none."})
+    public static final class Get extends EntryCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            Entry entry = store(terminal, "").find(EntryStore.about("GET", EntryStore.PATH, key));
+            if (entry == null) {
+                return absent(terminal, key);
+            }
+            if (format.isJson()) {
+                terminal.printJson(entry.json());
+            } else {
+                terminal.printText(entry.text());
+            }
+            return 0;
+        }
+    }
+
+    @Command(description = "Creates or replaces an entry.")
+    public static final class Put extends EntryCommand {
+
+        @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
+        private Path file = Path.of("-");
+
+        @Option(names = "--text", paramLabel = "TEXT", description = "The text, instead of a file.")
+        private String text = "";
+
+        @Option(names = "--type", paramLabel = "TYPE", description = "Default: the present one, or by the extension.")
+        private String type = "";
+
+        @Option(names = "--cas", paramLabel = "MD5", description = "Only replaces the text that has this MD5.")
+        private String md5 = "";
+
+        @Mixin
+        Message message = new Message();
+
+        @Mixin
+        SyntaxCheck syntax = new SyntaxCheck();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            String known = ConfigOperator.type(type);
+            if (known == null && !type.isEmpty()) {
+                throw new UsageError(
+                        "--type: " + type + " (expected: text, yaml, json, xml, properties, toml or html)");
+            }
+            EntryStore store = store(terminal, message.text);
+            Draft draft = new Draft(key, content(terminal), known == null ? Map.of() : Map.of("type", known));
+            Entry before = store.read(key);
+            if (!md5.isEmpty() && (before == null || !before.md5().equalsIgnoreCase(md5))) {
+                throw new CommandFailure(
+                        "--cas: the entry " + (before == null ? "is absent" : "has the MD5 " + before.md5()));
+            }
+            draft.check(before, !syntax.off, terminal);
+            return report(
+                    terminal,
+                    key,
+                    !draft.matches(before) && store.put(draft, before),
+                    before == null ? "created" : "updated");
+        }
+
+        private String content(Terminal terminal) throws UsageError, IOException {
+            if (file.toString().equals("-")) {
+                return text.isEmpty() ? Draft.read(terminal.in(), Draft.BYTES_MAX) : text;
+            }
+            if (!text.isEmpty()) {
+                throw new UsageError("--text: given with FILE (expected: one of them)");
+            }
+            // It may be a secret text that was meant for --text.
+            if (!Files.exists(file)) {
+                throw new UsageError("FILE: no such file (expected: a file, or the text in --text)");
+            }
+            return Draft.read(file, Draft.BYTES_MAX);
+        }
+    }
+
+    @Command(description = {"Deletes an entry. Its versions stay.", "Exits with 1 if there is none."})
+    public static final class Delete extends EntryCommand {
+
+        @Mixin
+        Message message = new Message();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            EntryStore store = store(terminal, message.text);
+            Entry before = store.read(key);
+            return before == null ? absent(terminal, key) : report(terminal, key, store.delete(key, before), "deleted");
+        }
+    }
+
+    @Command(description = "Lists the changes of an entry, the newest first.")
+    public static final class History extends EntryCommand {
+
+        private static final Map<String, String> CHANGES = Map.of("I", "created", "U", "updated", "D", "deleted");
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Call call = EntryStore.about("GET", "v3/admin/cs/history/list", key(terminal));
+            format.print(
+                    terminal,
+                    server.connect(terminal).list(call, row -> row, row -> row.path("id")),
+                    new Table()
+                            .column("VERSION", "/id")
+                            .timeColumn("TIME", "/modifyTime")
+                            .column(
+                                    "CHANGE",
+                                    row -> CHANGES.getOrDefault(
+                                            Json.text(row, "opType").strip(), ""))
+                            .column("USER", "/srcUser")
+                            .column("ADDRESS", "/srcIp")
+                            .column(
+                                    "MESSAGE",
+                                    row -> Json.text(row, "message")
+                                            .lines()
+                                            .findFirst()
+                                            .orElse("")));
+            return 0;
+        }
+    }
+
+    @Command(
+            description = {
+                "Takes an entry back to before an update or deletion.",
+                "With the version of its creation, it gets its first text."
+            })
+    public static final class Rollback extends EntryCommand {
+
+        @Parameters(index = "1", paramLabel = "VERSION", description = "As config history lists it.")
+        private long version;
+
+        @Mixin
+        Message message = new Message();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            EntryStore store = store(terminal, message.text);
+            Entry before = store.read(key);
+            JsonNode past = store.server()
+                    .call(EntryStore.about("GET", "v3/admin/cs/history", key).with("nid", version));
+            if (!past.has("id")) {
+                throw new CommandFailure("VERSION: " + version + " (expected: one that config history lists)");
+            }
+            return report(terminal, key, store.rollBack(key, before, new Entry(past)), "rolled back");
+        }
+    }
+}

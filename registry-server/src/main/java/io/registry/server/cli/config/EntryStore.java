@@ -1,0 +1,176 @@
+package io.registry.server.cli.config;
+
+import io.registry.proto.codec.ConfigAnswers;
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Workers;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Reads entries consistently, and writes them by compare-and-set, also across the loss of a member. Thread-safe.
+ *
+ * @param message kept with each version; may be empty
+ */
+record EntryStore(RemoteServer server, String message) {
+
+    static final String PATH = "v3/admin/cs/config";
+
+    /** As the condition of a publication, only an absent entry passes it. */
+    private static final String NO_MD5 = "0".repeat(32);
+
+    /** The server itself waits for an election, so a few attempts are enough. */
+    private static final int ATTEMPTS = 4;
+
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    private interface Read<T> {
+        T get() throws RemoteException, InterruptedException;
+    }
+
+    static Call about(String method, String path, ConfigKey key) {
+        return Call.of(method, path)
+                .with(Map.of("namespaceId", key.namespace(), "groupName", key.group(), "dataId", key.dataId()));
+    }
+
+    /** Returns the entries of a namespace by name, without their texts. */
+    SortedMap<String, Entry> list(String namespace) throws RemoteException, InterruptedException {
+        Call call = Call.get(PATH + "/list")
+                .with(Map.of("namespaceId", namespace, "search", "accurate", "consistent", "true"));
+        SortedMap<String, Entry> entries = new TreeMap<>();
+        retrying(() -> server.list(call, Entry::new, Entry::name)).forEach(entry -> entries.put(entry.name(), entry));
+        return entries;
+    }
+
+    @Nullable
+    Entry read(ConfigKey key) throws RemoteException, InterruptedException {
+        return find(about("GET", PATH, key).with("consistent", true));
+    }
+
+    /** Returns null for an absent entry. The 404 of a proxy or a wrong path is an error. */
+    @Nullable
+    Entry find(Call call) throws RemoteException, InterruptedException {
+        try {
+            JsonNode detail = retrying(() -> server.call(call));
+            Json.required(detail, "content");
+            return new Entry(detail);
+        } catch (RemoteException e) {
+            if (e.status() != 404 || !e.reason().equals(ConfigAnswers.ABSENT)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Fails if the server would refuse a publication with these parameters, or without any a removal. */
+    void check(ConfigKey key, Map<String, String> params, long newEntries)
+            throws RemoteException, InterruptedException {
+        Call call = explained(about("POST", PATH + "/check", key))
+                .with(params)
+                .with("newEntries", newEntries)
+                .asRead();
+        var unused = retrying(() -> server.call(call));
+    }
+
+    /** Returns whether it was written, and not found to be so already. The other writes do the same. */
+    boolean put(Draft draft, @Nullable Entry before) throws IOException, InterruptedException {
+        // An absent entry passes any condition, so only a read shows a deletion since the comparison.
+        if (before != null && read(draft.key()) == null) {
+            throw new CommandFailure("somebody else has deleted it meanwhile, and it was left so");
+        }
+        Call call = about("POST", PATH, draft.key())
+                .with(draft.params(before))
+                .with("casMd5", before == null ? NO_MD5 : before.md5());
+        return write(draft.key(), before, call, draft::matches);
+    }
+
+    boolean delete(ConfigKey key, Entry before) throws IOException, InterruptedException {
+        return write(key, before, about("DELETE", PATH, key).with("casMd5", before.md5()), Objects::isNull);
+    }
+
+    boolean rollBack(ConfigKey key, @Nullable Entry before, Entry version) throws IOException, InterruptedException {
+        Call call = about("POST", "v3/admin/cs/history/rollback", key)
+                .with("nid", version.field("id"))
+                .with("casMd5", before == null ? "" : before.md5());
+        return write(key, before, call, now -> now != null && now.md5().equals(version.md5()));
+    }
+
+    /**
+     * After a failure, a read tells what has happened. The write is sent again only if the entry is untouched; should
+     * the first copy still arrive, the condition lets only one of them through.
+     */
+    private boolean write(ConfigKey key, @Nullable Entry before, Call call, Predicate<@Nullable Entry> wanted)
+            throws IOException, InterruptedException {
+        boolean inDoubt = false;
+        for (int attempt = 1; ; attempt++) {
+            RemoteException failure;
+            try {
+                server.call(explained(call));
+                return true;
+            } catch (RemoteException e) {
+                failure = e;
+            }
+            boolean conflict = failure.reason().equals(ConfigOperator.CAS_FAILED);
+            inDoubt |= failure.isInDoubt() && !conflict;
+            if (!conflict && !mayPass(failure)) {
+                throw stopped(failure, inDoubt);
+            }
+            Entry now;
+            try {
+                now = read(key);
+            } catch (RemoteException e) {
+                throw stopped(e, inDoubt);
+            }
+            if (!Entry.isUntouched(before, now)) {
+                if (wanted.test(now)) {
+                    return inDoubt;
+                }
+                throw new CommandFailure("somebody else has changed it meanwhile, and it was left so"
+                        + (inDoubt ? "; its history shows whether this change came first" : ""));
+            }
+            if (attempt == ATTEMPTS) {
+                throw stopped(failure, inDoubt);
+            }
+            Workers.pause(PAUSE.multipliedBy(attempt));
+        }
+    }
+
+    private static CommandFailure stopped(RemoteException failure, boolean inDoubt) {
+        return new CommandFailure(CommandFailure.ofCall(failure) + (inDoubt ? "; the change may have been made" : ""));
+    }
+
+    private Call explained(Call call) {
+        return message.isEmpty() ? call : call.with("message", message);
+    }
+
+    /** A cluster without a leader answers with 500, as Nacos does. */
+    private static boolean mayPass(RemoteException failure) {
+        return failure.isTransient() || failure.status() == 500;
+    }
+
+    /** Silence is not retried: every address has been tried by then. */
+    private static <T> T retrying(Read<T> read) throws RemoteException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read.get();
+            } catch (RemoteException e) {
+                if (attempt == ATTEMPTS || e.isUnanswered() || !mayPass(e)) {
+                    throw e;
+                }
+                Workers.pause(PAUSE.multipliedBy(attempt));
+            }
+        }
+    }
+}

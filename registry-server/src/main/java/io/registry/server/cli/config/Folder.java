@@ -1,0 +1,151 @@
+package io.registry.server.cli.config;
+
+import io.registry.api.error.RegistryException;
+import io.registry.api.text.SavedText;
+import io.registry.server.archive.ArchiveLayout;
+import io.registry.server.archive.ArchiveMetadata;
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The files {@code GROUP/dataId} of a directory, with the details that the metadata of an export gives them. */
+final class Folder {
+
+    private static final int METADATA_BYTES_MAX = 64 << 20;
+
+    /** By name, like {@link #errors}. */
+    final SortedMap<String, Draft> drafts = new TreeMap<>();
+
+    final SortedMap<String, String> errors = new TreeMap<>();
+    final Set<String> skipped = new TreeSet<>();
+
+    private final Path root;
+    private final String namespace;
+    private final Map<String, Map<String, String>> described;
+    private final Map<String, String> applications;
+
+    private Folder(Path root, String namespace) throws IOException {
+        this.root = root;
+        this.namespace = namespace;
+        this.described = described(root);
+        this.applications = ArchiveMetadata.applications(metadata(root, ArchiveMetadata.V1), count -> {});
+    }
+
+    static Folder read(Path directory, String namespace) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new CommandFailure(directory + ": no directory (expected: one with files GROUP/dataId)");
+        }
+        Folder folder = new Folder(directory.toRealPath(), namespace);
+        folder.addGroups();
+        return folder;
+    }
+
+    /** Returns the items of a directory's metadata, by name. */
+    static Map<String, Map<String, String>> described(Path root) throws IOException {
+        String text = metadata(root, ArchiveMetadata.V2);
+        return text.isEmpty() ? Map.of() : ArchiveMetadata.items(text, count -> {});
+    }
+
+    private static String metadata(Path root, ArchiveMetadata format) throws IOException {
+        Path file = root.resolve(format.file);
+        try {
+            return Files.exists(file) ? SavedText.stripBom(Draft.read(inside(root, file), METADATA_BYTES_MAX)) : "";
+        } catch (CommandFailure e) {
+            throw new CommandFailure(format.file + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns whether a file is no entry unless the metadata lists it. A directory has a slash at its end. */
+    static boolean isSkipped(String name) {
+        return name.startsWith(".")
+                || name.contains("/.")
+                || name.endsWith("Icon\r")
+                || ArchiveLayout.isAmbiguous(name);
+    }
+
+    static List<Path> children(Path directory) throws IOException {
+        try (Stream<Path> children = Files.list(directory)) {
+            return children.toList();
+        }
+    }
+
+    private void addGroups() throws IOException {
+        List<String> strays = new ArrayList<>();
+        for (Path group : children(root)) {
+            String name = group.getFileName() + (Files.isDirectory(group) ? "/" : "");
+            if (name.endsWith("/") && !isSkipped(name)) {
+                for (Path file : children(group)) {
+                    add(name + file.getFileName() + (Files.isDirectory(file) ? "/" : ""), file);
+                }
+            } else if (!name.equals(ArchiveMetadata.V2.file) && !name.equals(ArchiveMetadata.V1.file)) {
+                (isSkipped(name) ? skipped : strays).add(name);
+            }
+        }
+        if (drafts.isEmpty()) {
+            // This may be the directory of a group, and a pipeline would pass without having done anything.
+            strays.forEach(name -> errors.put(name, "in no group (expected: DIR/GROUP/dataId)"));
+        } else {
+            skipped.addAll(strays);
+        }
+    }
+
+    private void add(String name, Path file) {
+        if (isSkipped(name) && !described.containsKey(name)) {
+            skipped.add(name);
+            return;
+        }
+        try {
+            String text = Draft.read(inside(root, file), Draft.BYTES_MAX);
+            String[] parts = name.split("/", 2);
+            ConfigKey key = ConfigNames.key(namespace, parts[0], parts[1]);
+            drafts.put(name, new Draft(key, text, details(key)));
+        } catch (IOException e) {
+            errors.put(name, CommandFailure.describe(e));
+        } catch (RegistryException e) {
+            errors.put(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A link in a pull request must not make a pipeline print or publish another file of its machine. */
+    private static Path inside(Path root, Path file) throws IOException {
+        Path real = file.toRealPath();
+        if (!real.startsWith(root) || real.startsWith(root.resolve(".git"))) {
+            throw new CommandFailure("a link that leads out of the folder (expected: a file inside it)");
+        }
+        if (!Files.isRegularFile(real)) {
+            throw new CommandFailure("no file (expected: DIR/GROUP/dataId, and nothing deeper)");
+        }
+        return real;
+    }
+
+    /** Spells them as the server stores them, so that they compare as equal afterwards. */
+    private Map<String, String> details(ConfigKey key) {
+        Map<String, String> details = new HashMap<>(described.getOrDefault(Entry.name(key), Map.of()));
+        details.keySet().removeAll(Set.of("group", "dataId"));
+        if (!applications.isEmpty()) {
+            details.computeIfAbsent("appName", name -> applications.get(ArchiveMetadata.applicationKey(key)));
+        }
+        details.replaceAll((name, value) -> value.trim());
+        details.computeIfPresent("type", (name, type) -> ConfigOperator.type(type));
+        details.computeIfPresent("appName", (name, application) -> UntrustedText.sanitize(application));
+        details.computeIfPresent(
+                "configTags",
+                (name, tags) -> ConfigOperator.tags(tags).stream().distinct().collect(Collectors.joining(",")));
+        return details;
+    }
+}

@@ -1,0 +1,96 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.archive.ArchiveMetadata;
+import io.registry.server.cli.shell.CommandFailure;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Writes the files of a {@link Folder}, and nothing outside it. For one thread. */
+final class FolderWriter {
+
+    private final Path root;
+
+    /** The names in each directory, as the file system spells them. */
+    private final Map<Path, Set<String>> names = new HashMap<>();
+
+    FolderWriter(Path root) {
+        this.root = root;
+    }
+
+    /** Returns whether the file has changed. */
+    boolean write(String group, String dataId, String text) throws IOException {
+        // The group .git would reach the settings and hooks of a repository.
+        if (Folder.isSkipped(group + "/") || dataId.equalsIgnoreCase(".git")) {
+            throw new CommandFailure("the name of a hidden or system directory");
+        }
+        Path directory = child(root, group);
+        Files.createDirectories(directory);
+        return replace(child(directory, dataId), text);
+    }
+
+    void describe(List<Map<String, String>> items) throws IOException {
+        replace(child(root, ArchiveMetadata.V2.file), ArchiveMetadata.describe(items));
+    }
+
+    private Path child(Path directory, String name) throws IOException {
+        Path path;
+        try {
+            path = directory.resolve(name).normalize();
+        } catch (InvalidPathException e) {
+            throw new CommandFailure("no name of a file here: " + e.getReason());
+        }
+        if (!directory.equals(path.getParent()) || !name.equals(String.valueOf(path.getFileName()))) {
+            throw new CommandFailure("no name of a file");
+        }
+        if (Files.isSymbolicLink(path)) {
+            throw new CommandFailure(path + " is a link, which is not followed");
+        }
+        Set<String> present = names.get(directory);
+        if (present == null) {
+            present = Folder.children(directory).stream()
+                    .map(each -> String.valueOf(each.getFileName()))
+                    .collect(Collectors.toCollection(HashSet::new));
+            names.put(directory, present);
+        }
+        if (!present.contains(name) && Files.exists(path)) {
+            throw new CommandFailure("this file system cannot keep " + name + " apart from "
+                    + present.stream()
+                            .filter(name::equalsIgnoreCase)
+                            .findFirst()
+                            .orElse("another name"));
+        }
+        present.add(name);
+        return path;
+    }
+
+    /** An interrupted run leaves no half of a text, which a later apply would publish. */
+    private static boolean replace(Path file, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        boolean exists = Files.isRegularFile(file);
+        if (exists && Files.size(file) == bytes.length && Arrays.equals(Files.readAllBytes(file), bytes)) {
+            return false;
+        }
+        Path temporary = file.resolveSibling(".pull~");
+        Files.deleteIfExists(temporary);
+        try {
+            if (exists) {
+                Files.copy(file, temporary, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            Files.move(Files.write(temporary, bytes), file, StandardCopyOption.ATOMIC_MOVE);
+            return true;
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Progress;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.persistent.ConfigKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        description = {
+            "Writes the entries of a namespace into a folder.",
+            "Replaces files that differ, and deletes none. Exits with 2 if an entry could not be written."
+        })
+public final class PullCommand extends ConfigCommand {
+
+    @Parameters(paramLabel = "DIR", description = "Gets a file GROUP/dataId for each entry, and .metadata.yml.")
+    private Path directory = Path.of("");
+
+    @Override
+    public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        Collection<Entry> entries = read(terminal);
+        Path root = Files.isDirectory(directory)
+                ? directory.toRealPath()
+                : Files.createDirectories(directory).toRealPath();
+        SortedMap<String, Map<String, String>> items = new TreeMap<>(Folder.described(root));
+        FolderWriter writer = new FolderWriter(root);
+        Map<String, String> folded = new HashMap<>();
+        int written = 0;
+        int failed = 0;
+        for (Entry entry : entries) {
+            try {
+                written += writer.write(entry.field("groupName"), entry.field("dataId"), entry.text()) ? 1 : 0;
+                items.put(entry.name(), item(entry));
+                warn(terminal, entry, folded);
+            } catch (IOException e) {
+                terminal.note(entry.name() + ": not written: " + CommandFailure.describe(e));
+                failed++;
+            }
+        }
+        writer.describe(List.copyOf(items.values()));
+        Set<String> left =
+                new TreeSet<>(Folder.read(root, namespace.get(terminal)).drafts.keySet());
+        entries.forEach(entry -> left.remove(entry.name()));
+        left.forEach(name -> terminal.note(name + ": has no entry; the file stays"));
+        terminal.print(written + " written, " + (entries.size() - written - failed) + " unchanged"
+                + (failed == 0 ? "" : ", " + failed + " not written"));
+        return failed == 0 ? 0 : ERROR;
+    }
+
+    private Collection<Entry> read(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        String id = namespace.get(terminal);
+        EntryStore store = store(terminal, "");
+        SortedMap<String, Entry> entries = new ConcurrentSkipListMap<>();
+        new Progress(terminal, "reading").each(store.list(id).values(), row -> {
+            Entry entry = store.read(new ConfigKey(id, row.field("groupName"), row.field("dataId")));
+            if (entry != null) {
+                entries.put(entry.name(), entry);
+            }
+        });
+        return entries.values();
+    }
+
+    private static Map<String, String> item(Entry entry) {
+        Map<String, String> item =
+                new HashMap<>(Map.of("group", entry.field("groupName"), "dataId", entry.field("dataId")));
+        Entry.DETAILS.forEach(name -> item.put(name, entry.field(name)));
+        item.put(Entry.DATA_KEY, entry.showsCiphertext() ? entry.field(Entry.DATA_KEY) : "");
+        return item;
+    }
+
+    /** The folder is likely to go into a repository, and from there to other systems. */
+    private static void warn(Terminal terminal, Entry entry, Map<String, String> folded) {
+        for (String name : List.of(entry.field("groupName"), entry.name())) {
+            String twin = folded.put(name.toLowerCase(Locale.ROOT).replaceFirst("\\.+$", ""), name);
+            if (twin != null && !twin.equals(name)) {
+                terminal.note(name + ": Windows or macOS cannot keep it apart from " + twin);
+            }
+        }
+        if (entry.isEncrypted() && !entry.showsCiphertext()) {
+            terminal.note(entry.name() + ": the file holds the decrypted text");
+        }
+    }
+}

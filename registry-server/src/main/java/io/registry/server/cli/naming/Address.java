@@ -1,0 +1,38 @@
+package io.registry.server.cli.naming;
+
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Json;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/** A host as it is registered, and a port, or 0 for all. */
+record Address(String ip, int port) {
+
+    private static final Pattern FORM = Pattern.compile("(\\[[\\w:.%\\[\\]]+]|[^\\s:/@\\[]+)(?::([1-9]\\d{0,4}))?");
+    private static final int PORT_MAX = 65_535;
+
+    static Address parse(String text, boolean needsPort) throws UsageError {
+        Matcher parts = FORM.matcher(text.strip());
+        int port = !parts.matches() ? -1 : parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2));
+        if (port < (needsPort ? 1 : 0) || port > PORT_MAX) {
+            throw new UsageError("ADDRESS: malformed (expected: " + (needsPort ? "" : "HOST or ")
+                    + "HOST:PORT, with brackets around IPv6)");
+        }
+        return new Address(parts.group(1).replaceAll("^\\[|]$", ""), port);
+    }
+
+    static Address of(JsonNode row) {
+        return new Address(Json.text(row, "ip"), row.path("port").asInt(0));
+    }
+
+    Map<String, String> params() {
+        return port == 0 ? Map.of("ip", ip) : Map.of("ip", ip, "port", Integer.toString(port));
+    }
+
+    @Override
+    public String toString() {
+        return (ip.contains(":") ? "[" + ip + "]" : ip) + (port == 0 ? "" : ":" + port);
+    }
+}

@@ -1,0 +1,166 @@
+package io.registry.server.cli.naming;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.cli.shell.Durations;
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.Progress;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.cli.shell.Workers;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** Begins and ends drains. Each reads first, so that its write goes to an address that answers. */
+public abstract class DrainCommand implements Subcommand {
+
+    private static final String PATH = ServiceCommand.PATH + "drain";
+
+    @Parameters(paramLabel = "ADDRESS", description = "HOST or HOST:PORT, as it is registered.")
+    String target = "";
+
+    @Mixin
+    Format format = new Format();
+
+    @Mixin
+    ServerOptions options = new ServerOptions();
+
+    @Command(
+            description = {
+                "Takes a host out of traffic, in all services and namespaces.",
+                "Exits with 1 if the wait times out, or a dry run finds a service that would be emptied."
+            })
+    public static final class Drain extends DrainCommand {
+
+        private static final Duration INTERVAL = Duration.ofMillis(250);
+
+        @Option(names = "--dry-run", description = "Only shows what it would affect.")
+        private boolean dryRun;
+
+        @Option(names = "--for", paramLabel = "TIME", description = "Ends the drain after a time such as 30m.")
+        private String life = "";
+
+        @Option(names = "--wait", description = "Returns when no subscriber has the address.")
+        private boolean waits;
+
+        @Option(names = "--timeout", paramLabel = "TIME", description = "Of the wait. Default: 60s.")
+        private String timeout = "";
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            if (!timeout.isEmpty() && !waits) {
+                throw new UsageError("--timeout: has no effect (expected: only with --wait)");
+            }
+            Duration waitMax = Durations.parse("--timeout", timeout.isEmpty() ? "60s" : timeout);
+            Address address = Address.parse(target, false);
+            Call call = Call.of("PUT", PATH).with(address.params());
+            call = life.isEmpty()
+                    ? call
+                    : call.with(
+                            "expiresAfterSeconds",
+                            Durations.parse("--for", life).toSeconds());
+            RemoteServer server = options.connect(terminal);
+            JsonNode preview = server.call(Call.get(PATH + "/preview").with(address.params()));
+            String affected = address + " (instances: " + Json.required(preview, "instances") + ", services: "
+                    + Json.text(preview, "services") + ")";
+            for (JsonNode service : preview.path("emptied")) {
+                terminal.note(Json.text(service, "groupName") + ServiceKey.SEPARATOR + Json.text(service, "serviceName")
+                        + " in " + Json.text(service, "namespaceId") + " has no other serving instance");
+            }
+            if (dryRun) {
+                format.print(terminal, preview, "would drain " + affected);
+                return preview.path("emptied").isEmpty() ? 0 : 1;
+            }
+            JsonNode drain = server.call(call);
+            format.print(
+                    terminal,
+                    drain,
+                    "drained " + affected
+                            + (life.isEmpty()
+                                    ? ""
+                                    : " until "
+                                            + Table.time(drain.path("expiresAtMillis")
+                                                    .asLong(0))));
+            if (!waits) {
+                return 0;
+            }
+            String obstacle = await(terminal, server, address, waitMax);
+            terminal.note(obstacle.isEmpty() ? "no subscriber has it" : "timed out, and it stays drained: " + obstacle);
+            return obstacle.isEmpty() ? 0 : 1;
+        }
+
+        /** Returns what is still in the way, or the empty text. */
+        private static String await(Terminal terminal, RemoteServer server, Address address, Duration max)
+                throws RemoteException, InterruptedException {
+            long start = terminal.nanos();
+            try (Progress progress = new Progress(terminal, "waiting")) {
+                while (true) {
+                    String obstacle = obstacle(server, address);
+                    if (obstacle.isEmpty()
+                            || max.minusNanos(terminal.nanos() - start).isNegative()) {
+                        return obstacle;
+                    }
+                    progress.show(obstacle);
+                    Workers.pause(INTERVAL);
+                }
+            }
+        }
+
+        private static String obstacle(RemoteServer server, Address address)
+                throws RemoteException, InterruptedException {
+            try {
+                JsonNode answer = server.envelope(Call.get(ServiceCommand.PATH + "consumers")
+                        .with(address.params())
+                        .with("pageSize", 1));
+                JsonNode page = answer.at("/data/consumers");
+                String count = Json.required(page, "totalCount");
+                if (!count.equals("0")) {
+                    return "subscribers that have it: " + count + ", such as "
+                            + Json.text(page.at("/pageItems/0"), "ip");
+                }
+                // Its subscribers may still have the address.
+                return answer.path("unreachable").isEmpty()
+                        ? ""
+                        : "no answer from the member "
+                                + answer.at("/unreachable/0").asString("");
+            } catch (RemoteException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                return String.valueOf(e.getMessage());
+            }
+        }
+    }
+
+    @Command(description = "Ends a drain.")
+    public static final class Undrain extends DrainCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Address address = Address.parse(target, false);
+            RemoteServer server = options.connect(terminal);
+            int drains = server.call(Call.get(PATH + "/list").with("ip", address.ip()))
+                    .path("totalCount")
+                    .asInt(0);
+            JsonNode ended = server.call(Call.of("DELETE", PATH).with(address.params()));
+            format.print(
+                    terminal,
+                    ended,
+                    (ended.asBoolean(false) ? "ended the drain of " : "there is no drain of ") + address);
+            if (drains > (ended.asBoolean(false) ? 1 : 0)) {
+                terminal.note("another drain of " + address.ip() + " stays in force");
+            }
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.registry.server.cli.naming;
+
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** The commands about one instance. Each ends by saying whether consumers are shown it. */
+public abstract class InstanceCommand extends ServiceCommand {
+
+    @Parameters(index = "1", paramLabel = "ADDRESS", description = "HOST:PORT, as it is registered.")
+    private String address = "";
+
+    final Call aboutInstance(Terminal terminal, String method, String path) throws UsageError {
+        return about(terminal, method, path).with(Address.parse(address, true).params());
+    }
+
+    /** Returns the overrides of this address, in any scope. */
+    final List<JsonNode> overrides(Terminal terminal, RemoteServer server)
+            throws UsageError, IOException, InterruptedException {
+        Address wanted = Address.parse(address, true);
+        return server.list(about(terminal, "GET", "override/list"), row -> row, row -> row).stream()
+                .filter(row -> Address.of(row).equals(wanted))
+                .toList();
+    }
+
+    /** A call replaces the whole override, so it repeats what else that sets. */
+    final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, boolean disables)
+            throws UsageError, IOException, InterruptedException {
+        Map<String, String> params = new HashMap<>(disables ? Map.of("enabled", "false") : Map.of());
+        if (override.path("weight").isNumber()) {
+            params.put("weight", Json.text(override, "weight"));
+        }
+        if (!override.path("metadata").isEmpty()) {
+            params.put("metadata", override.path("metadata").toString());
+        }
+        Call call = aboutInstance(terminal, params.isEmpty() ? "DELETE" : "PUT", "override");
+        long expiry = override.path("expiresAtMillis").asLong(0);
+        if (expiry > 0 && !params.isEmpty()) {
+            params.put("expiresAtMillis", Long.toString(expiry));
+            terminal.note("its override keeps its expiry, " + Table.time(expiry));
+        }
+        params.putAll(
+                isOfIncarnation(override)
+                        ? Map.of("scope", "incarnation", "clusterName", Json.text(override, "clusterName"))
+                        : Map.of("scope", "address"));
+        server.call(call.with(params));
+    }
+
+    private static boolean isOfIncarnation(JsonNode override) {
+        return Json.text(override, "scope").equals("incarnation");
+    }
+
+    final int report(Terminal terminal, RemoteServer server) throws UsageError, InterruptedException {
+        try {
+            JsonNode answer = server.call(aboutInstance(terminal, "GET", "explain"));
+            format.print(terminal, answer, Json.text(answer, "text"));
+        } catch (RemoteException e) {
+            terminal.note("done, but the result could not be read: " + e.getMessage());
+        }
+        return 0;
+    }
+
+    @Command(description = {"Says why consumers are shown an instance, or not.", "Exits with 1 if they are not."})
+    public static final class Explain extends InstanceCommand {
+
+        @Option(names = "--consumer", paramLabel = "NAME", description = "An application, IP address or client id.")
+        private String consumer = "";
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            JsonNode answer = options.connect(terminal)
+                    .call(aboutInstance(terminal, "GET", "explain").with("consumer", consumer));
+            format.print(terminal, answer, Json.required(answer, "text"));
+            return answer.path("shown").asBoolean(false) ? 0 : 1;
+        }
+    }
+
+    @Command(description = "Takes an instance out of traffic, also across its restarts.")
+    public static final class Disable extends InstanceCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            RemoteServer server = options.connect(terminal);
+            JsonNode known = server.call(aboutInstance(terminal, "GET", "explain"));
+            if (!known.path("instance").isObject()) {
+                throw new CommandFailure(Json.required(known, "text"));
+            }
+            JsonNode ofAddress = MissingNode.getInstance();
+            for (JsonNode override : overrides(terminal, server)) {
+                if (!isOfIncarnation(override)) {
+                    ofAddress = override;
+                } else if (Json.text(override, "enabled").equals("true")) {
+                    // The narrower scope would win.
+                    rewrite(terminal, server, override, false);
+                }
+            }
+            rewrite(terminal, server, ofAddress, true);
+            return report(terminal, server);
+        }
+    }
+
+    @Command(description = "Ends the disabling of an instance by an operator.")
+    public static final class Enable extends InstanceCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            RemoteServer server = options.connect(terminal);
+            for (JsonNode override : overrides(terminal, server)) {
+                if (Json.text(override, "enabled").equals("false")) {
+                    rewrite(terminal, server, override, false);
+                }
+            }
+            return report(terminal, server);
+        }
+    }
+}

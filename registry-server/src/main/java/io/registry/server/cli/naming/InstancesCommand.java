@@ -1,0 +1,87 @@
+package io.registry.server.cli.naming;
+
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.cli.shell.Workers;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+@Command(description = "Lists the instances of a service.")
+public final class InstancesCommand extends ServiceCommand {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    @Option(names = "--watch", description = "Looks every second, and prints the list again if it has changed.")
+    private boolean watch;
+
+    @Override
+    public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        RemoteServer server = options.connect(terminal);
+        Call call = about(terminal, "GET", "catalog/service").with("sort", "address");
+        List<JsonNode> shown = read(server, call);
+        show(terminal, shown);
+        boolean failing = false;
+        while (watch && !terminal.out().checkError()) {
+            Workers.pause(INTERVAL);
+            try {
+                List<JsonNode> now = read(server, call);
+                if (failing || !now.equals(shown)) {
+                    show(terminal, now);
+                }
+                shown = now;
+                failing = false;
+            } catch (RemoteException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                if (!failing) {
+                    terminal.note(terminal.timeOfDay() + " " + e.getMessage() + "; trying again");
+                }
+                failing = true;
+            }
+        }
+        return 0;
+    }
+
+    private List<JsonNode> read(RemoteServer server, Call call) throws RemoteException, InterruptedException {
+        try {
+            return server.list(
+                    call, row -> row, row -> List.of(Address.of(row), row.path("clusterName"), row.path("clientId")));
+        } catch (RemoteException e) {
+            // A service comes and goes with its instances.
+            if (!watch || e.status() != 404 || e.reason().isEmpty()) {
+                throw e;
+            }
+            return List.of();
+        }
+    }
+
+    private void show(Terminal terminal, List<JsonNode> rows) {
+        if (watch && !format.isJson()) {
+            terminal.print("--- " + terminal.timeOfDay());
+        }
+        format.print(
+                terminal,
+                rows,
+                new Table()
+                        .column("ADDRESS", row -> Address.of(row).toString())
+                        .column("CLUSTER", "/clusterName")
+                        .column("STATE", "/state")
+                        .column("WEIGHT", "/shown/weight")
+                        .column(
+                                "METADATA",
+                                row -> Json.texts(row.at("/shown/metadata")).entrySet().stream()
+                                        .map(Object::toString)
+                                        .collect(Collectors.joining(","))));
+    }
+}

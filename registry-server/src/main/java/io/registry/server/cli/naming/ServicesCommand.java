@@ -1,0 +1,48 @@
+package io.registry.server.cli.naming;
+
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.NamespaceOption;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Call;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(description = "Lists the services of a namespace.")
+public final class ServicesCommand implements Subcommand {
+
+    @Parameters(arity = "0..1", paramLabel = "WORD", description = "Only services whose row contains it.")
+    private String search = "";
+
+    @Mixin
+    Format format = new Format();
+
+    @Mixin
+    NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    ServerOptions server = new ServerOptions();
+
+    @Override
+    public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        Call call = Call.get(ServiceCommand.PATH + "catalog")
+                .with("namespaceId", namespace.get(terminal))
+                .with("search", search);
+        format.print(
+                terminal,
+                server.connect(terminal).list(call, row -> row, row -> row.path("service")),
+                new Table()
+                        .column("GROUP", "/service/groupName")
+                        .column("SERVICE", "/service/serviceName")
+                        .column("INSTANCES", "/instances")
+                        .column("SERVING", "/serving")
+                        .column("UNHEALTHY", "/unhealthy")
+                        .column("DISABLED", "/disabled"));
+        return 0;
+    }
+}

@@ -1,0 +1,22 @@
+package io.registry.server.cli.shell;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.config.ConfigNames;
+import picocli.CommandLine.Option;
+
+/** The namespace that a command works in. */
+public final class NamespaceOption {
+
+    private static final String VARIABLE = ServerOptions.VARIABLES + "NAMESPACE";
+
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "ID",
+            description = "Default: $" + VARIABLE + ", or public.")
+    private String namespace = "";
+
+    public String get(Terminal terminal) {
+        return ConfigNames.namespace(
+                "--namespace", terminal.setting(namespace, VARIABLE, ServiceKey.DEFAULT_NAMESPACE));
+    }
+}

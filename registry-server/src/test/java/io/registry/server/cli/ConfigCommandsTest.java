@@ -1,0 +1,287 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.remote.Call;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The {@code config} and {@code token} commands, against a server that requires a login and encrypts. */
+@Tag("node")
+class ConfigCommandsTest {
+
+    @AutoClose
+    private static final TestServer SERVER =
+            TestServer.start("--registry.access.mode=required", "--registry.config.cipher-aes=true");
+
+    private final Shell shell = Shell.at(SERVER.address()).with(ServerOptions.PASSWORD, Administrator.PASSWORD);
+    private final Side side = Side.of(SERVER);
+
+    @TempDir
+    private Path folder;
+
+    private Path file(String name, String text) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.resolveSibling(""));
+        return Files.writeString(file, text);
+    }
+
+    private void publish(String dataId, String text) {
+        side.publish(shell.namespace(), dataId, text);
+    }
+
+    private List<String> history(String name) {
+        return shell.ok("config history", name).lines().skip(1).toList();
+    }
+
+    @Test
+    void aTextTravelsExactlyExceptToATerminal() {
+        String text = "\ufeff 订单 ${user.home} %2B+&\r\n\u001b[2J";
+        assertThat(shell.ok("config put G/a --text", text, "-m", "- why ${user.home}"))
+                .isEqualTo("created G/a\n");
+
+        assertThat(shell.ok("config get a -g G")).isEqualTo(text);
+        assertThat(shell.atTerminal("", "config get G/a").out()).endsWith("\r\n\\u001b[2J\n");
+        assertThat(shell.ok("config put G/a --text", text)).startsWith("unchanged");
+        assertThat(history("G/a")).singleElement().asString().contains("created", "nacos", "- why ${user.home}");
+        shell.run("config put G/a --text=other --cas=0").is(2);
+
+        shell.ok("config delete G/a");
+        assertThat(shell.run("config get G/a").is(1).out()).isEmpty();
+        shell.ok("config rollback G/a", history("G/a").get(0).replaceFirst(" .*", ""));
+        assertThat(shell.ok("config get G/a")).isEqualTo(text);
+    }
+
+    @Test
+    void anEditThatIsRefusedIsKept() throws IOException {
+        shell.with("EDITOR", "echo 'a: 1' >").ok("config edit a.yaml");
+
+        String error = shell.with("EDITOR", "echo 'a: 2' >>")
+                .run("config edit a.yaml")
+                .is(2)
+                .err();
+
+        Path kept = Path.of(error.strip().replaceFirst(".*line 2.* your text is in ", ""));
+        assertThat(kept).hasContent("a: 1\na: 2\n");
+        Files.delete(kept);
+        assertThat(shell.ok("config get a.yaml")).isEqualTo("a: 1\n");
+    }
+
+    @Test
+    void anUnpackedExportOfNacosIsAppliedAndPulledAgain(@TempDir Path pulled) throws IOException {
+        try (ZipFile zip = new ZipFile("src/test/resources/config/export-2.5.1.zip")) {
+            for (var each : Collections.list(zip.entries())) {
+                file(each.getName(), new String(zip.getInputStream(each).readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        shell.ok("config apply", folder);
+        publish(".env", "hidden, but an entry");
+        shell.ok("config pull", pulled);
+
+        assertThat(shell.ok("config diff --prune", folder) + shell.ok("config diff --prune", pulled))
+                .isEmpty();
+        assertThat(pulled.resolve("SHOP/orders.yaml")).hasSameBinaryContentAs(folder.resolve("SHOP/orders.yaml"));
+        assertThat(shell.ok("config apply", pulled)).isEqualTo("0 created, 0 updated, 0 deleted, 11 unchanged\n");
+        assertThat(shell.ok("config list no-*")).contains("no-ending  xml");
+    }
+
+    @Test
+    void aDiffIsUnified() throws IOException {
+        publish("a", "1\n2");
+        publish("gone", "x\n");
+        file("G/a", "1\n3\u001b\n");
+        file("G/new", "y\n");
+
+        assertThat(shell.run("config diff --prune", folder).is(1).out().lines())
+                .containsExactly(
+                        "--- a/G/a",
+                        "+++ b/G/a",
+                        "@@ -1,2 +1,2 @@",
+                        " 1",
+                        "-2",
+                        "\\ No newline at end of file",
+                        "+3\\u001b",
+                        "--- a/G/gone",
+                        "+++ /dev/null",
+                        "@@ -1,1 +0,0 @@",
+                        "-x",
+                        "--- /dev/null",
+                        "+++ b/G/new",
+                        "@@ -0,0 +1,1 @@",
+                        "+y");
+    }
+
+    @Test
+    void everyBadFileIsNamedAndNothingChanges(@TempDir Path outside) throws IOException {
+        file("G/good", "x");
+        file("G/twice.yaml", "a: 1\na: 2\n");
+        file("G/a - Copy", "x");
+        file("G/empty", "");
+        file("G/deep/er", "x");
+        file("G/large", "x".repeat(3 << 20));
+        Files.write(folder.resolve("G/gbk"), "a\n订单".getBytes("GBK"));
+        Files.writeString(folder.resolve("G/wide"), "a", StandardCharsets.UTF_16LE);
+        Files.createSymbolicLink(folder.resolve("G/link"), Files.writeString(outside.resolve("key"), "hush"));
+
+        assertThat(shell.run("config apply", folder).is(2).err())
+                .contains(
+                        "G/twice.yaml: line 2",
+                        "G/a - Copy: ",
+                        "G/empty: empty",
+                        "G/deep/: no file",
+                        "G/large: refused",
+                        "G/gbk: line 2",
+                        "G/wide: has zero",
+                        "G/link: a link",
+                        "8 errors; nothing was changed");
+        shell.run("config get G/good").is(1);
+        assertThat(shell.run("config apply", outside).is(2).err()).contains("key: in no group");
+    }
+
+    @Test
+    void aTokenAppliesOnlyIfItMayWriteEveryFile() throws IOException {
+        side.call(Call.of("POST", "v3/auth/user").with(Map.of("username", "ci", "password", Administrator.PASSWORD)));
+        side.call(Call.of("POST", "v3/auth/role").with(Map.of("username", "ci", "role", "deploy")));
+        Map.of(":*:*", "r", ":G:*", "w")
+                .forEach((resource, action) -> side.call(Call.of("POST", "v3/auth/permission")
+                        .with(Map.of("role", "deploy", "resource", shell.namespace() + resource, "action", action))));
+        Shell writer = shell.with(ServerOptions.TOKEN, shell.ok("token create merge --owner=ci --for=1d"));
+        Shell reader = shell.with(ServerOptions.TOKEN, shell.ok("token create review --owner=ci --read-only"));
+        file("G/a", "x");
+        Path foreign = file("H/b", "x");
+
+        assertThat(writer.run("config apply", folder).is(2).err())
+                .contains("H/b: refused with status 403", "1 error; nothing");
+        Files.delete(foreign);
+        reader.run("config apply", folder).is(2);
+        reader.run("config diff", folder).is(1);
+        writer.ok("config apply", folder);
+
+        shell.ok("token revoke merge --owner=ci");
+        assertThat(shell.ok("token list")).contains("review").doesNotContain("merge");
+        writer.run("config get G/a").is(2);
+    }
+
+    @Test
+    void pruningAsksAndSparesOtherGroupsAndSkippedFiles() throws IOException {
+        List.of("old", "a.bak").forEach(name -> publish(name, "x"));
+        shell.ok("config put H/other --text=x");
+        assertThat(shell.ok("config apply --prune --yes", folder)).contains("0 deleted");
+        List<String> clutter = List.of("G/a.bak", "G/a~", "G/._a", "G/Thumbs.db", "H/.DS_Store", "README.md");
+        for (String name : clutter) {
+            file(name, "\0");
+        }
+        file("G/a", "x");
+
+        assertThat(shell.run("config apply --prune", folder).is(2).err())
+                .contains(clutter)
+                .contains("--yes");
+        shell.atTerminal("\n", "config apply --prune", folder).is(2);
+        assertThat(shell.atTerminal("y\n", "config apply --prune", folder).is(0).out())
+                .isEqualTo("created G/a\ndeleted G/old\n1 created, 0 updated, 1 deleted, 0 unchanged\n");
+    }
+
+    @Test
+    void aPullStaysInsideItsFolder(@TempDir Path outside) throws IOException {
+        List.of("../up", ".git/config", "G/..", "L/a", "G/a", "G/A")
+                .forEach(name -> shell.ok("config put --text=x", name));
+        Path inner = Files.createDirectory(folder.resolve("inner"));
+        Files.createSymbolicLink(inner.resolve("L"), outside);
+
+        assertThat(shell.run("config pull", inner).is(2).err())
+                .contains("../up: not", ".git/config: not", "G/..: not", "L/a: not", "apart from");
+        assertThat(outside).isEmptyDirectory();
+        assertThat(folder.toFile().list()).containsExactly("inner");
+    }
+
+    @Test
+    void anEncryptedEntryIsComparedByItsTextAndNotPrinted() throws IOException {
+        publish("cipher-aes-db", "hush");
+        side.call(side.entry("POST", shell.namespace(), "cipher-own-db")
+                .with(Map.of("content", "c2", "encryptedDataKey", "k")));
+        shell.ok("config pull", folder);
+        shell.ok("config diff", folder);
+        file("G/cipher-aes-db", "hush again");
+
+        assertThat(shell.run("config diff", folder).is(1).out()).doesNotContain("hush");
+        shell.ok("config apply", folder);
+        assertThat(shell.ok("config get G/cipher-aes-db")).isEqualTo("hush again");
+        assertThat(shell.run("config put G/cipher-own-db --text=plain").is(2).err())
+                .contains("a client has encrypted");
+    }
+
+    /** The first address drops the connection of the write. Meanwhile these texts are published. */
+    @ParameterizedTest
+    @CsvSource({"'', 0, mine, 2", "mine, 0, mine, 2", "theirs, 2, theirs, 2", "mine first, 2, first, 3"})
+    void aWriteWithoutAnAnswerIsMadeOnceAndOverwritesNothingUnseen(String texts, int code, String last, int versions)
+            throws IOException {
+        publish("a", "first");
+        try (Stub dying = new Stub(exchange -> {
+            if (exchange.getRequestMethod().equals("GET")) {
+                Stub.forward(exchange, side, body -> body);
+            } else {
+                Stream.of(texts.split(" ")).filter(text -> !text.isEmpty()).forEach(text -> publish("a", text));
+                exchange.close();
+            }
+        })) {
+            Shell.Ended ended = shell.run(
+                            "config put G/a --text=mine --server", dying.address() + "," + SERVER.address())
+                    .is(code);
+            assertThat(ended.out() + ended.err())
+                    .contains(code == 0 ? "updated G/a" : "whether this change came first");
+        }
+        assertThat(shell.ok("config get G/a")).isEqualTo(last);
+        assertThat(history("G/a")).hasSize(versions);
+    }
+
+    @Test
+    void aWriteWithoutAConditionIsNotRepeated() throws IOException {
+        try (Stub dying = new Stub(exchange -> {
+            if (exchange.getRequestMethod().equals("GET")) {
+                Stub.forward(exchange, side, body -> body);
+            }
+            exchange.close();
+        })) {
+            assertThat(shell.run("token create lost --server", dying.address() + "," + SERVER.address())
+                            .is(2)
+                            .err())
+                    .contains("may have been made");
+        }
+        assertThat(shell.ok("token list")).doesNotContain("lost");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST, changed", "DELETE, deleted"})
+    void aChangeAfterTheComparisonStopsTheRunBeforeItPrunes(String method, String what) throws IOException {
+        List.of("a", "old").forEach(name -> publish(name, "first"));
+        file("G/a", "mine");
+        try (Stub racing = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/check")) {
+                side.call(side.entry(method, shell.namespace(), "a").with("content", "theirs"));
+            }
+            Stub.forward(exchange, side, body -> body);
+        })) {
+            assertThat(shell.run("config apply --prune --yes --server", racing.address(), folder)
+                            .is(2)
+                            .err())
+                    .contains("G/a: somebody else has " + what, "after 0 of 2 changes");
+        }
+        assertThat(shell.ok("config apply --prune --yes", folder)).contains("1 deleted, 0 unchanged");
+    }
+}

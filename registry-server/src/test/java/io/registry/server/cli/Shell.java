@@ -1,0 +1,90 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.testkit.Unique;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+
+/** Runs commands in this JVM, always with an address, so that none reaches the default port. */
+record Shell(Map<String, String> environment) {
+
+    record Ended(int code, String out, String err) {
+        Ended is(int expected) {
+            assertThat(code).as(out + err).isEqualTo(expected);
+            return this;
+        }
+    }
+
+    /** Works in a new namespace. */
+    static Shell at(String addresses) {
+        return new Shell(Map.of(
+                ServerOptions.SERVER,
+                addresses,
+                "REGISTRY_CLI_NAMESPACE",
+                Unique.name("cli").replaceAll("\\W", "-")));
+    }
+
+    String namespace() {
+        return environment.getOrDefault("REGISTRY_CLI_NAMESPACE", "");
+    }
+
+    Shell with(String variable, String value) {
+        Map<String, String> more = new HashMap<>(environment);
+        more.put(variable, value);
+        return new Shell(more);
+    }
+
+    /** Splits the words at spaces, but not the further arguments. */
+    Ended run(String words, Object... more) {
+        return execute(InputStream.nullInputStream(), Set.of(), new ByteArrayOutputStream(), words, more);
+    }
+
+    Ended atTerminal(String typed, String words, Object... more) {
+        return execute(
+                new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+                Set.of(Terminal.Channel.values()),
+                new ByteArrayOutputStream(),
+                words,
+                more);
+    }
+
+    /** Returns the output of a command that must succeed. */
+    String ok(String words, Object... more) {
+        return run(words, more).is(0).out();
+    }
+
+    /** Starts a command on a thread of its own. Cancelling the result interrupts it. */
+    Future<Ended> begin(ByteArrayOutputStream out, String words, Object... more) {
+        FutureTask<Ended> task =
+                new FutureTask<>(() -> execute(InputStream.nullInputStream(), Set.of(), out, words, more));
+        new Thread(task).start();
+        return task;
+    }
+
+    private Ended execute(
+            InputStream in, Set<Terminal.Channel> attached, ByteArrayOutputStream out, String words, Object... more) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int code = Commands.run(
+                Stream.concat(Stream.of(words.split(" ")), Stream.of(more).map(Object::toString))
+                        .toArray(String[]::new),
+                new Terminal(
+                        in,
+                        new PrintStream(out, true, StandardCharsets.UTF_8),
+                        new PrintStream(err, true, StandardCharsets.UTF_8),
+                        environment,
+                        attached));
+        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+}
