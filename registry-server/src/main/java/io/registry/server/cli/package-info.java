@@ -1,5 +1,5 @@
 /**
- * The commands of the jar other than serving: help, version, status, backup, import. They call a running server over
+ * The commands of the jar other than serving; {@code Commands} lists them. They call a running server over
  * HTTP and start no part of it.
  */
 @NullMarked

@@ -207,9 +207,6 @@ public abstract class EntryCommand extends ConfigCommand {
             Entry before = store.read(key);
             JsonNode past = store.server()
                     .call(EntryStore.about("GET", "v3/admin/cs/history", key).with("nid", version));
-            if (!past.has("id")) {
-                throw new CommandFailure("VERSION: " + version + " (expected: one that config history lists)");
-            }
             return report(terminal, key, store.rollBack(key, before, new Entry(past)), "rolled back");
         }
     }

@@ -53,17 +53,9 @@ public final class InstancesCommand extends ServiceCommand {
         return 0;
     }
 
-    private List<JsonNode> read(RemoteServer server, Call call) throws RemoteException, InterruptedException {
-        try {
-            return server.list(
-                    call, row -> row, row -> List.of(Address.of(row), row.path("clusterName"), row.path("clientId")));
-        } catch (RemoteException e) {
-            // A service comes and goes with its instances.
-            if (!watch || e.status() != 404 || e.reason().isEmpty()) {
-                throw e;
-            }
-            return List.of();
-        }
+    private static List<JsonNode> read(RemoteServer server, Call call) throws RemoteException, InterruptedException {
+        return server.list(
+                call, row -> row, row -> List.of(Address.of(row), row.path("clusterName"), row.path("clientId")));
     }
 
     private void show(Terminal terminal, List<JsonNode> rows) {
