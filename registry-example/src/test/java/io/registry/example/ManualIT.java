@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The {@code curl} examples of the manual print what it shows, by the rules of {@link CurlExample}. */
+/** The examples of the manual print what it shows, by the rules of {@link ShellExample}. */
 class ManualIT {
 
     /** The mode {@code report} answers like {@code open}, and the guide to access control needs it. */
@@ -38,13 +38,14 @@ class ManualIT {
                 "docs/nacos-clients.md",
                 "docs/spring-boot.md",
                 "docs/operations.md",
+                "docs/command-line.md",
                 "docs/secrets.md"
             })
     void theExamplesPrintWhatThePageShows(String page, @TempDir Path directory) throws Exception {
-        List<CurlExample> examples = CurlExample.in(Page.read(page));
+        List<ShellExample> examples = ShellExample.in(Page.read(page));
 
         assertThat(examples).isNotEmpty();
-        for (CurlExample example : examples) {
+        for (ShellExample example : examples) {
             List<String> command = example.commandFor(SERVER.serverAddr());
             if (example.reads()) {
                 // The history, for one, learns of a write after its response.
@@ -57,7 +58,7 @@ class ManualIT {
         }
     }
 
-    private static void check(CurlExample example, String printed) {
+    private static void check(ShellExample example, String printed) {
         assertThat(example.shows(printed))
                 .withFailMessage(
                         "%s: %s%nshown:   %s%nprinted: %s",
@@ -67,18 +68,21 @@ class ManualIT {
 
     private static String run(List<String> command, Path directory) throws IOException, InterruptedException {
         Path output = directory.resolve("output");
-        Process curl = new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+                .redirectOutput(output.toFile());
+        // A JVM prints the options that it finds in its environment.
+        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
+        builder.environment().put("REGISTRY_CLI_PASSWORD", "PASSWORD");
+        Process process = builder.start();
         try {
-            assertThat(curl.waitFor(60, TimeUnit.SECONDS))
+            assertThat(process.waitFor(60, TimeUnit.SECONDS))
                     .as("%s ends", command)
                     .isTrue();
             return Files.readString(output);
         } finally {
-            curl.destroyForcibly();
+            process.destroyForcibly();
         }
     }
 }

@@ -106,17 +106,18 @@ class ManualTest {
                 "$ curl http://127.0.0.1:8848/nacos 127.0.0.2",
                 "$ curl -L http://127.0.0.1:8848/nacos",
                 "$ curl http://127.0.0.1:8848/nacos?a=1&b=2",
+                "$ bin/registry config get a --server=127.0.0.2:8848",
                 "$ java Hello.java"
             })
     void anExampleThatIsNoPlainCallOfTheServerIsNotRun(String command) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new CurlExample("page.md:1", command, "").commandFor("127.0.0.1:1"))
+                .isThrownBy(() -> new ShellExample("page.md:1", command, "").commandFor("127.0.0.1:1"))
                 .withMessageStartingWith("page.md:1: ");
     }
 
     @Test
     void outputMayDifferOnlyInOmissionsTimesAndWhiteSpace() {
-        CurlExample example = new CurlExample("page.md:1", "$ curl", "{a:1,…,\n at:1798278569401}");
+        ShellExample example = new ShellExample("page.md:1", "$ curl", "{a:1,…,\n at:1798278569401}");
 
         assertThat(example.shows("{a:1,b:2,at:1800000000000}\n")).isTrue();
         assertThat(example.shows("{a:2,b:2,at:1800000000000}")).isFalse();

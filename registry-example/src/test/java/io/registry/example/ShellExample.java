@@ -1,5 +1,6 @@
 package io.registry.example;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -11,14 +12,18 @@ import java.util.stream.Stream;
 /**
  * A command of a {@code console} block in the manual, with the output below it.
  *
- * <p>A command starts with {@code "$ curl "} and continues after a backslash. In the output, white space is ignored,
+ * <p>A command starts with {@code "$ curl "} or {@code "$ bin/registry "}, and continues after a backslash. In the output, white space is ignored,
  * {@code …} stands for any text, and a time in milliseconds for any other time.
  *
  * @param place the page and the line of the block
  */
-record CurlExample(String place, String command, String output) {
+record ShellExample(String place, String command, String output) {
 
     private static final String SHOWN_SERVER = "http://127.0.0.1:8848/";
+
+    /** None of these commands starts a server or calls a second one. */
+    private static final Pattern OWN =
+            Pattern.compile("\\$ bin/registry (config|token|drain|undrain|disable|enable) (?!.*--server).*");
 
     /** None of these options can send a request elsewhere. */
     private static final Set<String> FLAGS = Set.of("-NG");
@@ -28,12 +33,12 @@ record CurlExample(String place, String command, String output) {
     /** The words that every shell passes on unchanged. */
     private static final Pattern WORD = Pattern.compile("'([^']*)'|([\\w:/.,=@-]+)");
 
-    static List<CurlExample> in(Page page) {
-        List<CurlExample> examples = new ArrayList<>();
+    static List<ShellExample> in(Page page) {
+        List<ShellExample> examples = new ArrayList<>();
         for (Page.Block block : page.blocks("console")) {
             for (String step : block.content().replace("\\\n", " ").split("(?m)^(?= *\\$ )", -1)) {
                 String[] lines = step.split("\n", 2);
-                examples.add(new CurlExample(page + ":" + block.line(), lines[0].strip(), lines[1].strip()));
+                examples.add(new ShellExample(page + ":" + block.line(), lines[0].strip(), lines[1].strip()));
             }
         }
         return examples;
@@ -45,8 +50,19 @@ record CurlExample(String place, String command, String output) {
      * @throws IllegalArgumentException if the command could do anything but call that server
      */
     List<String> commandFor(String serverAddr) {
+        if (OWN.matcher(command).matches()) {
+            Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+            Path jar = Repository.root()
+                    .resolve("registry-server/target/registry-server.jar")
+                    .toAbsolutePath();
+            List<String> line =
+                    new ArrayList<>(List.of(java.toString(), "-XX:TieredStopAtLevel=1", "-jar", jar.toString()));
+            line.addAll(arguments());
+            line.add("--server=" + serverAddr);
+            return line;
+        }
         if (!command.startsWith("$ curl ")) {
-            throw invalid(command, "$ curl");
+            throw invalid(command, "$ curl, or " + OWN);
         }
         // No .curlrc and no proxy from the environment.
         List<String> line = new ArrayList<>(List.of("curl", "-q", "--noproxy", "*", "-sS"));
@@ -68,7 +84,8 @@ record CurlExample(String place, String command, String output) {
     /** Returns whether the request is a GET, which may be repeated. */
     boolean reads() {
         List<String> words = arguments();
-        return !words.contains("-X")
+        return command.startsWith("$ curl ")
+                && !words.contains("-X")
                 && (words.contains("-NG")
                         || Stream.of("-d", "-F", "--data-urlencode").noneMatch(words::contains));
     }
@@ -80,7 +97,7 @@ record CurlExample(String place, String command, String output) {
     }
 
     private List<String> arguments() {
-        String arguments = command.substring("$ curl ".length());
+        String arguments = command.split(" ", 3)[2];
         String rest = WORD.matcher(arguments).replaceAll("").strip();
         if (!rest.isEmpty()) {
             throw invalid(rest, "such characters only in single quotes");
