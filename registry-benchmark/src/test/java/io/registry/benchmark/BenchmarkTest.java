@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ class BenchmarkTest {
     }
 
     @Test
+    @Tag("long")
     void aFurtherProcessReportsItsWrongList() throws Exception {
         Duration timeout = Duration.ofMinutes(2);
         try (FaultyServer faulty = new FaultyServer(Fault.FORGETS);

@@ -77,17 +77,11 @@ class SecuredClientsIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "V2_5")
+    @EnumSource(names = {"V1_4", "V2_5", "V3_2", "SDK"})
+    @Tag("long")
     void clientLogsInWithADirectoryPassword(ClientVersion version) {
         assertLimitedToItsRoles(
                 version, version + "-ldap", "username=alice", "password=" + TestDirectory.password("alice"));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"V1_4", "V3_2", "SDK"})
-    @Tag("long")
-    void otherClientsLogInWithADirectoryPassword(ClientVersion version) {
-        clientLogsInWithADirectoryPassword(version);
     }
 
     private static void assertLimitedToItsRoles(ClientVersion version, String service, String... login) {

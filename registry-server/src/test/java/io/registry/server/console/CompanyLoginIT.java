@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signs in through Chromium at a server process. The provider has another address, so it is another site. */
+@Tag("long")
 class CompanyLoginIT extends BrowserSuite {
 
     private static final String SOURCES = "access?tab=sources";
@@ -76,7 +77,6 @@ class CompanyLoginIT extends BrowserSuite {
 
     @ParameterizedTest
     @ValueSource(strings = {"en", "zh"})
-    @Tag("long")
     void theScreensAreAccessibleAndFitAPhone(String language) throws IOException {
         try (Tab tab = chromium.open(server, language, SOURCES).allowing(provider.issuer())) {
             provider.expect("1", Map.of("aud", "other"));
