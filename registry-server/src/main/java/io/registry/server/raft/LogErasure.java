@@ -21,6 +21,9 @@ final class LogErasure {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogErasure.class);
 
+    /** A follower that installs a snapshot needs the entries after it, so a series of purges must leave them for a while. */
+    private static final int STEPS_BETWEEN_ROUNDS = 15;
+
     /**
      * An erasure under way.
      *
@@ -36,6 +39,7 @@ final class LogErasure {
     private @Nullable String erased;
     private @Nullable Round round;
     private boolean failing;
+    private int stepsToSkip;
 
     /** {@code root} is the directory of the Raft group. */
     LogErasure(Path root, SnapshotFiles snapshots, Compaction compaction) {
@@ -51,6 +55,8 @@ final class LogErasure {
         try {
             if (round != null) {
                 finish(round, segments);
+            } else if (stepsToSkip > 0) {
+                stepsToSkip--;
             } else if (purge != null && !purge.equals(erased())) {
                 segments.closeOpen();
                 round = new Round(purge, now.at().getIndex(), segments.lastIndex());
@@ -82,6 +88,7 @@ final class LogErasure {
             AtomicFile.write(mark, begun.purge().getBytes(StandardCharsets.ISO_8859_1));
             erased = begun.purge();
             round = null;
+            stepsToSkip = STEPS_BETWEEN_ROUNDS;
             LOG.info("purged versions are erased from the data directory");
         }
     }

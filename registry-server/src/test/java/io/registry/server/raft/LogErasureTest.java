@@ -121,6 +121,21 @@ class LogErasureTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aSeriesOfPurgesDoesNotReplaceTheLogWithoutPause() throws IOException {
+        try (LogFixture log = LogFixture.open(directory)) {
+            long began = System.nanoTime();
+            for (int i = 0; i < 2; i++) {
+                leak(log);
+                purge(log, KEY);
+                awaitErased(directory);
+            }
+
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(10));
+        }
+    }
+
     private void leak(LogFixture log) {
         for (String text : List.of("password: " + MARKER, "changed")) {
             var edit = new ConfigEdit(text, "md5-" + ++writes, null, "", null, "", null, null);
