@@ -31,10 +31,15 @@ record ListEncoding(boolean compresses) {
     }
 
     private static boolean inflates(HttpCall call) {
-        if (!call.header("Accept-Encoding").equals(HEADER_OF_SDKS)) {
+        String accepted = call.header("Accept-Encoding").replace(" ", "");
+        String agent = call.agent();
+        if (agent.startsWith("Go-http-client")) {
+            // Go inflates only if it has added the header itself. nacos-controller sets its own, and reads plain JSON.
+            return accepted.equals("gzip");
+        }
+        if (!accepted.equals(HEADER_OF_SDKS)) {
             return call.acceptsGzip();
         }
-        String agent = call.agent();
         return agent.startsWith("Nacos-Java-Client") && PushAgents.isAtLeast(PushAgents.version(agent), "1.4.0");
     }
 }

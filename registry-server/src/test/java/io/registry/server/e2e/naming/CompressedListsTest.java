@@ -41,14 +41,17 @@ class CompressedListsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            gzip              | curl                     | 200 | true
-            br, GZIP;q=0.5    | curl                     | 200 | true
-            gzip              | curl                     | 1   | false
-            gzip;q=0          | curl                     | 200 | false
-            br                | curl                     | 200 | false
-            gzip,deflate,sdch | Nacos-Java-Client:v1.4.0 | 200 | true
-            gzip,deflate,sdch | Nacos-Java-Client:v1.3.2 | 200 | false
-            gzip,deflate,sdch | Nacos-Go-Client:v1.4.0   | 200 | false
+            gzip                | curl                        | 200 | true
+            br, GZIP;q=0.5      | curl                        | 200 | true
+            gzip                | curl                        | 1   | false
+            gzip;q=0            | curl                        | 200 | false
+            br                  | curl                        | 200 | false
+            gzip,deflate,sdch   | Nacos-Java-Client:v1.4.0    | 200 | true
+            gzip,deflate,sdch   | Nacos-Java-Client:v1.3.2    | 200 | false
+            gzip,deflate,sdch   | Nacos-Go-Client:v1.4.0      | 200 | false
+            gzip, deflate, sdch | Nacos-CSharp-Client:v1.3.10 | 200 | false
+            gzip                | Go-http-client/1.1          | 200 | true
+            gzip, deflate, br   | Go-http-client/1.1          | 200 | false
             """)
     void httpListsFollowAcceptEncoding(String accepted, String agent, int count, boolean compressed, TestServer server)
             throws IOException {

@@ -135,7 +135,7 @@ class RequestCompatibilityTest {
         String cluster = "checkPort=80&clusterName=DEFAULT&healthChecker=" + encoded("{\"type\":\"NONE\"}")
                 + "&namespaceId=&serviceName=" + service + "&useInstancePort4Check=true";
         assertThat(asController("PUT", "/v1/ns/cluster", cluster)).isEqualTo("ok");
-        done("POST /v1/ns/instance?" + named + AT + "&ephemeral=false");
+        done("POST /v1/ns/instance?" + named + AT + "&ephemeral=false&metadata=" + encoded("pad=" + "x".repeat(1_000)));
 
         assertThat(asController("GET", "/v1/ns/service", named)).contains("\"healthChecker\":{\"type\":\"NONE\"}");
         assertThat(asController("GET", "/v1/ns/instance/list", named + "&healthyOnly=false"))
@@ -143,11 +143,11 @@ class RequestCompatibilityTest {
         done("DELETE /v1/ns/instance?" + named + AT);
     }
 
-    /** nacos-controller sends empty credentials, and repeats the query in the body of a write. */
+    /** nacos-controller sends empty credentials, repeats the query in the body of a write, and cannot inflate. */
     private String asController(String method, String path, String query) {
         return http.anonymous(HttpRequest.newBuilder(server.url(path + "?" + query))
                         .headers("userName", "", "password", "", "Accept", "application/json")
-                        .header("Accept-Encoding", "gzip, deflate, br")
+                        .headers("Accept-Encoding", "gzip, deflate, br", "User-Agent", "Go-http-client/1.1")
                         .header("Content-Type", "application/x-www-form-urlencoded")
                         .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : query)))
                 .body();
