@@ -1,6 +1,8 @@
 package greeting;
 
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.dubbo.config.ApplicationConfig;
 import org.apache.dubbo.config.ProtocolConfig;
 import org.apache.dubbo.config.RegistryConfig;
@@ -29,6 +31,8 @@ public final class Provider {
         ServiceConfig<Greeting> service = new ServiceConfig<>();
         service.setInterface(Greeting.class);
         service.setRef(caller -> args[2]);
+        // Makes the list of the interface large enough for compression.
+        service.setParameters(new HashMap<>(Map.of("pad1", "x".repeat(200), "pad2", "x".repeat(200))));
         DubboBootstrap dubbo = DubboBootstrap.getInstance()
                 .application(application)
                 .registry(registry)

@@ -179,6 +179,18 @@ abstract class ClientContract extends EndingContract {
     }
 
     @Test
+    void listThatIsLargeEnoughForCompressionIsPushedAndQueried() {
+        String service = newService();
+        Host host = Host.of("10.1.1.1", 8080).with(Map.of("pad", "x".repeat(1_000)));
+        consumer().subscribe(GROUP, service, "", service);
+
+        provider().register(GROUP, service, host);
+
+        consumer().awaitList(service, SOON, host.of(GROUP, service));
+        assertThat(consumer().query(GROUP, service, "")).containsExactly(host.of(GROUP, service));
+    }
+
+    @Test
     void listenerIsCalledNoMoreAfterUnsubscribing() {
         String left = newService();
         String kept = newService();

@@ -72,6 +72,17 @@ class NodeClientIT {
     }
 
     @Test
+    void listThatIsLargeEnoughForCompressionIsPushedAndQueried() {
+        Host host = Host.of("10.1.1.1", 8080).with(Map.of("pad", "x".repeat(1_000)));
+        consumer.subscribe(GROUP, service, "", service);
+
+        provider.register(GROUP, service, host);
+
+        consumer.awaitList(service, SOON, host.of(GROUP, service));
+        assertThat(consumer.query(GROUP, service, "")).containsExactly(host.of(GROUP, service));
+    }
+
+    @Test
     void deregisteredInstanceIsGone() {
         provider.register(GROUP, service, HOST);
         provider.register(GROUP, service, OTHER);

@@ -91,6 +91,8 @@ class SpringCloudIT {
                 "--spring.cloud.nacos.server-addr=" + server.address(),
                 "--spring.config.import=optional:nacos:greeter.properties",
                 "--spring.cloud.nacos.discovery.ip=127.0.0.1",
+                // Makes each list large enough for compression.
+                "--spring.cloud.nacos.discovery.metadata.pad=" + "x".repeat(900),
                 "--server.address=127.0.0.1",
                 "--server.port=0");
     }

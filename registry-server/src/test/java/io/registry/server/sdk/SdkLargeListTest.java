@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A list above the client's message limit harms nothing else, and the client knows that it lacks it. */
+/**
+ * A list above the client's message limit harms nothing else, and the client knows that it lacks it. The SDK accepts
+ * gzip, and these lists would fit if their compressed size counted.
+ */
 @ExtendWith(SharedServer.class)
 @Tag("node")
 class SdkLargeListTest {

@@ -69,12 +69,14 @@ class DeltaPushSizeTest {
             }
             subscriber.subscribe(service, NamingClient.GROUP, change -> {});
             whole.subscribe(service);
-            change(publisher, service, "10.9.8.1", subscriber, whole);
+            change(publisher, service, "10.9.9.0", subscriber, whole);
             long oursBefore = ours.answeredBytes();
             long theirsBefore = theirs.answeredBytes();
 
             for (int i = 0; i < CHANGES; i++) {
-                change(publisher, service, "10.9.9." + i, subscriber, whole);
+                // A run of additions alone would be pushed once a second.
+                publisher.deregisterInstance(service, NamingClient.GROUP, Instance.of("10.9.9." + i, 80));
+                change(publisher, service, "10.9.9." + (i + 1), subscriber, whole);
             }
 
             long changed = ours.answeredBytes() - oursBefore;
