@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
@@ -125,6 +127,28 @@ class ConfigCommandsTest {
                         "+++ b/G/new",
                         "@@ -0,0 +1,1 @@",
                         "+y");
+    }
+
+    @Test
+    void aLongTextInAnotherOrderIsShownAsReplaced() throws IOException {
+        publish("a", IntStream.range(0, 8_000).mapToObj(i -> i + "\n").collect(Collectors.joining()));
+        file("G/a", IntStream.range(0, 8_000).mapToObj(i -> (7_999 - i) + "\n").collect(Collectors.joining()));
+
+        assertThat(shell.run("config diff", folder).is(1).out().lines()).hasSize(3 + 2 * 8_000);
+    }
+
+    @Test
+    void aLinkReachesAMountedFileButNoHiddenOne() throws IOException {
+        Files.createSymbolicLink(
+                folder.resolve("G"), file("..data/G/a", "mounted").resolveSibling(""));
+        Files.createSymbolicLink(folder.resolve(".metadata.yml"), file("..data/.metadata.yml", "metadata: []"));
+        Files.createSymbolicLink(folder.resolve("G/env"), file(".env", "hush"));
+        Files.createSymbolicLink(folder.resolve("G/git"), file(".git/config", "hush"));
+
+        Shell.Ended ended = shell.run("config diff", folder).is(2);
+
+        assertThat(ended.out()).contains("+mounted").doesNotContain("hush");
+        assertThat(ended.err()).contains("G/env: a link to a hidden", "G/git: a link to a hidden");
     }
 
     @Test

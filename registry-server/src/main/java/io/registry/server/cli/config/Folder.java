@@ -124,8 +124,18 @@ final class Folder {
     /** A link in a pull request must not make a pipeline print or publish another file of its machine. */
     private static Path inside(Path root, Path file) throws IOException {
         Path real = file.toRealPath();
-        if (!real.startsWith(root) || real.startsWith(root.resolve(".git"))) {
+        if (!real.startsWith(root)) {
             throw new CommandFailure("a link that leads out of the folder (expected: a file inside it)");
+        }
+        // Kubernetes mounts a file as a link to the same path, below a directory whose name begins with two dots.
+        Path target = root.relativize(real);
+        if (target.getNameCount() > 1 && target.toString().startsWith("..")) {
+            target = target.subpath(1, target.getNameCount());
+        }
+        for (Path part : target) {
+            if (part.toString().startsWith(".") && !target.equals(root.relativize(file))) {
+                throw new CommandFailure("a link to a hidden file (expected: a file that is not hidden)");
+            }
         }
         if (!Files.isRegularFile(real)) {
             throw new CommandFailure("no file (expected: DIR/GROUP/dataId, and nothing deeper)");

@@ -5,9 +5,8 @@ import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CancellationException;
 
 /** Writes the difference of two texts as {@code diff -u} does. */
 final class UnifiedDiff {
@@ -17,24 +16,19 @@ final class UnifiedDiff {
     /** The search takes quadratic time in the changed lines. Beyond this many, the text is shown as replaced. */
     private static final int CHANGED_LINES_MAX = 5_000;
 
+    private static final int COMPARISONS_MAX = CHANGED_LINES_MAX * CHANGED_LINES_MAX / 2;
+
     private UnifiedDiff() {}
 
     /** An empty text stands for an absent entry. */
     static String between(String name, String before, String after) {
         List<String> from = lines(before);
         List<String> to = lines(after);
-        Patch<String> patch;
-        if (lacking(from, to) + lacking(to, from) > CHANGED_LINES_MAX) {
-            patch = new Patch<>();
-            patch.addDelta(new ChangeDelta<>(new Chunk<>(0, from), new Chunk<>(0, to)));
-        } else {
-            patch = DiffUtils.diff(from, to);
-        }
         List<String> diff = UnifiedDiffUtils.generateUnifiedDiff(
                 from.isEmpty() ? "/dev/null" : "a/" + name,
                 to.isEmpty() ? "/dev/null" : "b/" + name,
                 from,
-                patch,
+                patch(from, to),
                 CONTEXT);
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < diff.size(); i++) {
@@ -54,8 +48,27 @@ final class UnifiedDiff {
         return text.isEmpty() ? List.of() : List.of(text.split("(?<=\n)"));
     }
 
-    private static long lacking(List<String> lines, List<String> others) {
-        Set<String> known = new HashSet<>(others);
-        return lines.stream().filter(line -> !known.contains(line)).count();
+    private static Patch<String> patch(List<String> from, List<String> to) {
+        // Past the end of the shorter text, the search goes on without comparing.
+        if (Math.abs(from.size() - to.size()) > CHANGED_LINES_MAX) {
+            return replacement(from, to);
+        }
+        int[] comparisons = {0};
+        try {
+            return DiffUtils.diff(from, to, (one, other) -> {
+                if (++comparisons[0] > COMPARISONS_MAX) {
+                    throw new CancellationException();
+                }
+                return one.equals(other);
+            });
+        } catch (CancellationException e) {
+            return replacement(from, to);
+        }
+    }
+
+    private static Patch<String> replacement(List<String> from, List<String> to) {
+        Patch<String> patch = new Patch<>();
+        patch.addDelta(new ChangeDelta<>(new Chunk<>(0, from), new Chunk<>(0, to)));
+        return patch;
     }
 }
