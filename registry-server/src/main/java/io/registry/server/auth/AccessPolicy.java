@@ -7,10 +7,12 @@ import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +107,15 @@ public final class AccessPolicy {
         }
         ApiToken token = accounts().tokens().get(used.id());
         return token == null || token.isExpired(wallMillis.getAsLong());
+    }
+
+    /** Returns the ids of the API tokens that have not ended. */
+    public Set<String> validTokenIds() {
+        long now = wallMillis.getAsLong();
+        return accounts().tokens().values().stream()
+                .filter(token -> !token.isExpired(now))
+                .map(ApiToken::id)
+                .collect(Collectors.toSet());
     }
 
     private Decision decide(Attempt attempt, Rule rule, Authenticator.Identity identity, Resource resource) {

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * client may reconnect with its remaining permissions. A changed password or an expired login closes nothing, because
  * that would take running applications down.
  *
- * <p>A round looks only at API tokens. After accounts change, every connection is checked twice.
+ * <p>A round looks only at API tokens. After accounts change or a token ends, every connection is checked twice: it
+ * knows only its last caller, and may hold what an earlier one was granted.
  *
  * <p><b>Threading</b>: rounds run on the timer, one at a time.
  */
@@ -41,6 +42,7 @@ final class RightsWatch {
     private final Authorizer authorizer;
     private final DistroTimer timer;
     private Accounts seen = Accounts.NONE;
+    private Set<String> seenTokens = Set.of();
 
     /** Whether a second pass is due. A request authorized just before the change may take effect after the first. */
     private boolean again;
@@ -80,7 +82,9 @@ final class RightsWatch {
         timer.after(every, this::round);
         AccessPolicy policy = authorizer.policy();
         Accounts now = policy.accounts();
-        boolean changed = !now.hasRightsOf(seen);
+        Set<String> tokens = policy.validTokenIds();
+        boolean changed = !now.hasRightsOf(seen) || !tokens.containsAll(seenTokens);
+        seenTokens = tokens;
         if (changed || again) {
             again = changed;
             seen = now;

@@ -22,7 +22,7 @@ class RightsWatchTest {
 
     private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
 
-    private void connect(Principal user) {
+    private Connection connect(Principal user) {
         GrpcFixture.Client client = node.connect();
         client.connection().usedBy(user);
         node.core
@@ -31,6 +31,7 @@ class RightsWatchTest {
                 .subscribe(client.connection().client(), CoreFixture.service("orders"), Selection.ALL)
                 .toCompletableFuture()
                 .join();
+        return client.connection();
     }
 
     private void user(String name) {
@@ -70,6 +71,22 @@ class RightsWatchTest {
         node.core.time.advance(EVERY.multipliedBy(3));
 
         assertThat(node.manager.count()).isOne();
+    }
+
+    @Test
+    void aSubscriptionOutlastsItsRevokedTokenOnlyIfTheLastCallerMayHaveIt() {
+        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, 0, 0);
+        node.core.store.apply(new PersistentCommand.CreateToken(token));
+        node.core.store.apply(new PersistentCommand.PutUser("guest", "hash", null));
+        node.core.time.advance(EVERY.multipliedBy(5));
+        connect(Principal.of(token)).usedBy(Principal.user("guest"));
+        Connection permitted = connect(Principal.of(token));
+        permitted.usedBy(Principal.user("alice"));
+
+        node.core.store.apply(new PersistentCommand.RevokeToken(token.id()));
+        node.core.time.advance(EVERY.multipliedBy(3));
+
+        assertThat(node.manager.all()).containsExactly(permitted);
     }
 
     /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */
