@@ -117,7 +117,7 @@ public final class AdminBootstrap {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "another change of the password came first");
         }
         propose(new PersistentCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
-        LOG.warn("password of {} was reset by a setting; its tokens are now invalid", Account.ADMINISTRATOR);
+        LOG.warn("password of {} was reset by a setting; its logins have ended, but not its API tokens", Account.ADMINISTRATOR);
     }
 
     private boolean isRight(String hash) {
