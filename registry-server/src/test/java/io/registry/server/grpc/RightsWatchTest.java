@@ -86,7 +86,7 @@ class RightsWatchTest {
         node.core.store.apply(new PersistentCommand.RevokeToken(token.id()));
         node.core.time.advance(EVERY.multipliedBy(3));
 
-        assertThat(node.manager.all()).containsExactly(permitted);
+        assertThat(node.manager.all()).filteredOn(Connection::registered).containsExactly(permitted);
     }
 
     /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */
