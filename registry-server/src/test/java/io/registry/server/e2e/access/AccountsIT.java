@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -259,6 +260,10 @@ class AccountsIT {
                     open.add(rights + " " + file);
                 }
             }
+        } catch (NoSuchFileException renamed) {
+            // The running server replaces files through temporary ones.
+            assertThat(renamed.getFile()).endsWith(".tmp");
+            return openToOthers(directory);
         }
         return open;
     }
