@@ -117,7 +117,9 @@ public final class AdminBootstrap {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "another change of the password came first");
         }
         propose(new PersistentCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
-        LOG.warn("password of {} was reset by a setting; its logins have ended, but not its API tokens", Account.ADMINISTRATOR);
+        LOG.warn(
+                "password of {} was reset by a setting; its logins have ended, but not its API tokens",
+                Account.ADMINISTRATOR);
     }
 
     private boolean isRight(String hash) {
