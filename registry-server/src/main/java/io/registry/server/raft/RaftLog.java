@@ -154,7 +154,7 @@ public final class RaftLog implements PersistentLog {
             continuity.checkUnmarked(group != null && membership.includesSelf());
             if (group == null) {
                 open(membership.members());
-                watch();
+                watch(WATCH_INTERVAL);
                 return;
             }
             group.open();
@@ -164,7 +164,7 @@ public final class RaftLog implements PersistentLog {
             }
             form(group.group());
             group.catchUp().start();
-            watch();
+            watch(WATCH_INTERVAL);
         }));
         return ready;
     }
@@ -229,16 +229,20 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** Runs until the log is closed for good, also while it is being reopened. */
-    private void watch() throws IOException {
+    private void watch(Duration sinceErasure) throws IOException {
         if (closed || membership.left() && current == null) {
             return;
         }
         boolean settled = true;
+        boolean erases = sinceErasure.compareTo(WATCH_INTERVAL) >= 0;
         OpenLog open = current;
         RaftMember member = open == null ? null : open.member;
         if (open != null && member != null) {
             open.machine.betweenSnapshots(historyRoom::check);
             open.machine.compactIfDue();
+            if (erases) {
+                open.machine.eraseIfDue();
+            }
             open.keepVote(member);
             continuity.markIfDue(member);
             if (group != null) {
@@ -250,7 +254,8 @@ public final class RaftLog implements PersistentLog {
         if (!ready.isDone() && cannotCatchUp()) {
             serveLocalState();
         }
-        later(settled ? WATCH_INTERVAL : RETRY_DELAY, this::watch);
+        Duration delay = settled ? WATCH_INTERVAL : RETRY_DELAY;
+        later(delay, () -> watch(erases ? delay : sinceErasure.plus(delay)));
     }
 
     /** Returns false while this node is joining or looking for the leader. */

@@ -162,6 +162,10 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Call about once a second, not on the event loop. */
     void compactIfDue() {
         compaction.whenDue();
+    }
+
+    /** Call once a second, not on the event loop. Its pauses and timeouts count these calls. */
+    void eraseIfDue() {
         Compaction.Position now = compacted.position();
         if (now != null) {
             erasure.step(now, new Segments(getServer().join(), getGroupId()));
