@@ -64,6 +64,8 @@ public final class Settings {
     /** The properties that Spring reads. */
     private static final Pattern OF_SPRING = Pattern.compile("(spring|server|management|logging)\\..*|debug|trace");
 
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}:]+)");
+
     /**
      * One value. A lower precedence number wins.
      *
@@ -89,6 +91,7 @@ public final class Settings {
     private final Map<String, Given> others = new TreeMap<>();
     private final Map<HiddenName, Given> hidden = new LinkedHashMap<>();
     private final Set<String> arguments = new HashSet<>();
+    private final Set<String> inPlaceholders = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, String> variables = new HashMap<>();
@@ -117,6 +120,10 @@ public final class Settings {
                 if (value == null) {
                     continue;
                 }
+                PLACEHOLDER
+                        .matcher(value.toString())
+                        .results()
+                        .forEach(found -> settings.inPlaceholders.add(dots(found.group(1))));
                 String origin = isVariables ? "environment variable " + name : listed.getName();
                 String text = environment.resolvePlaceholders(value.toString());
                 Object before = PropertyFiles.asLatin1(listed).getProperty(name);
@@ -567,6 +574,9 @@ public final class Settings {
             }
         });
         others.forEach((key, given) -> {
+            if (inPlaceholders.contains(key)) {
+                return;
+            }
             String meant = nearest(key);
             if (!meant.isEmpty()
                     || (arguments.contains(key) && !OF_SPRING.matcher(key).matches())) {
