@@ -620,7 +620,6 @@ class ApiServletTest {
         return new String(text.getBytes(charset), StandardCharsets.ISO_8859_1);
     }
 
-    /** Sends a body but for its last byte. */
     /** Announces 1,800,003 bytes. A server that refuses them responds and closes, perhaps before all are written. */
     private static Socket upload(String body) throws IOException {
         Socket socket = open("PATCH /nacos/v1/ns/echo", FORM, "Content-Length: 1800003", "", "");
