@@ -23,7 +23,7 @@ record ApplicationList(SortedMap<String, List<ListedInstance>> applications) {
     static final ApplicationList EMPTY = new ApplicationList(Collections.emptySortedMap());
 
     /** Smaller sections compress worse, and larger ones make a change more expensive. */
-    private static final int SECTION_INSTANCES = 64;
+    private static final int SECTION_INSTANCES = 128;
 
     /** Groups instances, and keeps their order within each application. */
     static ApplicationList of(Stream<ListedInstance> instances) {

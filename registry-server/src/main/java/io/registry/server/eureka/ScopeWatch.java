@@ -109,7 +109,7 @@ final class ScopeWatch {
     /** Maps only the services that have a new revision. */
     private Taken take(Snapshot before, long nowNanos) {
         Map<ServiceKey, Service> current = new LinkedHashMap<>();
-        Set<String> changed = new HashSet<>();
+        boolean changed = false;
         long leastBytes = 0;
         for (ServiceKey key : discovery.keys(scope.namespace(), scope.group())) {
             ServiceView view = discovery.service(key);
@@ -121,9 +121,7 @@ final class ScopeWatch {
                     ? known
                     : new Service(view.revision(), ListedInstance.of(view));
             if (!service.instances().isEmpty()) {
-                if (known == null || !known.instances().equals(service.instances())) {
-                    changed.add(Scope.application(key.name()));
-                }
+                changed |= known == null || !known.instances().equals(service.instances());
                 current.put(key, service);
                 leastBytes += (long) INSTANCE_BYTES_MIN * service.instances().size();
                 usedNanos = nowNanos;
@@ -132,19 +130,15 @@ final class ScopeWatch {
                 return new Taken(before, leastBytes, nowNanos);
             }
         }
-        for (ServiceKey key : services.keySet()) {
-            if (!current.containsKey(key)) {
-                changed.add(Scope.application(key.name()));
-            }
-        }
+        changed |= current.size() != services.size();
         services = current;
         return new Taken(next(before, changed, nowNanos), leastBytes, nowNanos);
     }
 
-    private Snapshot next(Snapshot before, Set<String> changed, long nowNanos) {
+    private Snapshot next(Snapshot before, boolean changed, long nowNanos) {
         boolean expired = changes.expire(nowNanos);
-        if (!changed.isEmpty()) {
-            ApplicationList all = renew(before.all(), changed);
+        if (changed) {
+            ApplicationList all = all();
             changes.record(before.all(), all, nowNanos);
             return snapshot(all, before.version() + 1, nowNanos);
         }
@@ -168,18 +162,14 @@ final class ScopeWatch {
         return new Snapshot(all, delta, keys, changes.isComplete(nowNanos), version, documents);
     }
 
-    /** The other applications keep their lists, so that deltas and sections recognize them without comparing instances. */
-    private ApplicationList renew(ApplicationList before, Set<String> changed) {
+    private ApplicationList all() {
         Map<String, Map<String, ListedInstance>> byId = new HashMap<>();
         services.forEach((key, service) -> {
-            String name = Scope.application(key.name());
-            if (changed.contains(name)) {
-                Map<String, ListedInstance> application = byId.computeIfAbsent(name, any -> new LinkedHashMap<>());
-                service.instances().forEach(each -> application.merge(each.id(), each, ListedInstance::newer));
-            }
+            Map<String, ListedInstance> application =
+                    byId.computeIfAbsent(Scope.application(key.name()), any -> new LinkedHashMap<>());
+            service.instances().forEach(each -> application.merge(each.id(), each, ListedInstance::newer));
         });
-        SortedMap<String, List<ListedInstance>> applications = new TreeMap<>(before.applications());
-        applications.keySet().removeAll(changed);
+        SortedMap<String, List<ListedInstance>> applications = new TreeMap<>();
         byId.forEach((name, instances) -> applications.put(name, List.copyOf(instances.values())));
         return new ApplicationList(applications);
     }
