@@ -12,7 +12,7 @@ import io.registry.server.http.servlet.ResponseHeaders;
 import io.registry.server.http.servlet.RootRedirect;
 import io.registry.server.http.servlet.TomcatProtocol;
 import io.registry.server.http.servlet.UnreadBodies;
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.Settings;

@@ -1,6 +1,6 @@
 package io.registry.server.dns;
 
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.registry.server.dns;
 
-import io.registry.server.net.IpAddresses;
+import io.registry.server.net.ip.IpAddresses;
 import java.net.InetAddress;
 import java.util.HexFormat;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.registry.server.dns;
 
-import io.registry.server.net.IpNetworks;
 import io.registry.server.net.RateLimitedLog;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.registry.server.health;
 
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
 import java.util.List;
 

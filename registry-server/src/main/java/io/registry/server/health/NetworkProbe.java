@@ -27,7 +27,7 @@ import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.persistent.HealthCheck;
 import io.registry.server.diagnostics.CheckResults.Reason;
-import io.registry.server.net.IpAddresses;
+import io.registry.server.net.ip.IpAddresses;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

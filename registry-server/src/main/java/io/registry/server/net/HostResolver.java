@@ -1,5 +1,6 @@
 package io.registry.server.net;
 
+import io.registry.server.net.ip.IpAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.registry.server.settings;
 import io.registry.api.check.Names;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.dns.DnsConfig;
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.registry.api.text.TypedText;
 import io.registry.server.cli.TransferCommand;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

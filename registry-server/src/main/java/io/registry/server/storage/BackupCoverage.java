@@ -7,6 +7,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
@@ -107,6 +108,12 @@ final class BackupCoverage implements StateCodec.Records {
 
     @Override
     public void permission(Permission permission) {}
+
+    @Override
+    public void grayRelease(ConfigKey key, GrayRelease release) {
+        // Releases end, so only one that is still there tells something.
+        related |= release.equals(state.gray().of(key).named(release.name()));
+    }
 
     @Override
     public void drain(Drain drain) {}

@@ -12,6 +12,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
@@ -231,6 +232,12 @@ public record BackupFile(
         public void permission(Permission permission) {
             heapBytes += StateBytes.permission(permission);
             changes.permission(permission);
+        }
+
+        @Override
+        public void grayRelease(ConfigKey key, GrayRelease release) {
+            heapBytes += StateBytes.grayRelease(key, release);
+            changes.grayRelease(key, release);
         }
 
         @Override

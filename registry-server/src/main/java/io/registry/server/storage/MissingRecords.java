@@ -9,6 +9,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.Namespace;
@@ -114,6 +115,11 @@ final class MissingRecords implements StateCodec.Records {
     public void config(ConfigKey key, ConfigEntry entry) {
         ConfigEntry here = state.configuration().get(key);
         expect(here != null && here.writeId() == entry.writeId() && here.md5().equals(entry.md5()), "entry", key);
+    }
+
+    @Override
+    public void grayRelease(ConfigKey key, GrayRelease release) {
+        expect(release.equals(state.gray().of(key).named(release.name())), "gray release of", key);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
@@ -102,6 +103,7 @@ public final class Restore {
                             + " switches, "
                             + present.configuration().size()
                             + " configuration entries, "
+                            + (present.gray().size() == 0 ? "" : present.gray().size() + " gray releases, ")
                             + (present.drains().isEmpty()
                                     ? ""
                                     : present.drains().size() + " drains, ")
@@ -251,6 +253,7 @@ public final class Restore {
         private int roles;
         private int tokens;
         private int configuration;
+        private int grayReleases;
         private int drains;
         private int importMarks;
         private @Nullable Account firstAdministrator;
@@ -269,6 +272,7 @@ public final class Restore {
                     && tokens == present.accounts().tokens().size()
                     && permissions == present.accounts().permissions().size()
                     && configuration == present.configuration().size()
+                    && grayReleases == present.gray().size()
                     && drains == present.drains().size()
                     && importMarks == present.importMarks().size();
         }
@@ -372,6 +376,13 @@ public final class Restore {
                     && (here.description().isEmpty() || here.description().equals(entry.description()))
                     && entry.tags().containsAll(here.tags())) {
                 configuration++;
+            }
+        }
+
+        @Override
+        public void grayRelease(ConfigKey key, GrayRelease release) {
+            if (release.equals(present.gray().of(key).named(release.name()))) {
+                grayReleases++;
             }
         }
 

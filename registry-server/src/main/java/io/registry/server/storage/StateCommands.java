@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.Permission;
@@ -88,6 +89,11 @@ final class StateCommands implements StateCodec.Records {
     @Override
     public void config(ConfigKey key, ConfigEntry entry) {
         changes.accept(new PersistentCommand.PutConfig(key, entry, null));
+    }
+
+    @Override
+    public void grayRelease(ConfigKey key, GrayRelease release) {
+        changes.accept(new PersistentCommand.RestoreGray(key, release));
     }
 
     @Override

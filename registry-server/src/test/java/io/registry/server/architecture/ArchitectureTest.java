@@ -141,6 +141,7 @@ class ArchitectureTest {
                                 SERVER + "core..",
                                 SERVER + "codec",
                                 SERVER + "diagnostics",
+                                SERVER + "net.ip",
                                 // These two only in the codecs, by the next rule.
                                 SERVER + "schema",
                                 "com.google.protobuf",

@@ -15,6 +15,8 @@ import io.registry.server.core.event.Source;
 import io.registry.server.core.persistent.ConfigChange;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.persistent.GrayReleases;
 import io.registry.server.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,7 +80,9 @@ class AuditLogTest {
         thread.execute(disk::join);
         ConfigEntry entry = new ConfigEntry("text", "md5", "text", "", "", 0, 0, 1);
 
-        log.accept(new RegistryEvent.ConfigChanged(new ConfigChange(new ConfigKey("", "g", "d"), null, entry)));
+        ConfigKey key = new ConfigKey("", "g", "d");
+        log.accept(new RegistryEvent.ConfigChanged(new ConfigChange(
+                new ConfigTexts(key, null, GrayReleases.NONE), new ConfigTexts(key, entry, GrayReleases.NONE))));
         int queued = log.queued();
         disk.complete(true);
         log.close();

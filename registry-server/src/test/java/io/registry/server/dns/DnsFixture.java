@@ -9,7 +9,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.metrics.Meters;
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpNetworks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.net.IpAddresses;
+import io.registry.server.net.ip.IpAddresses;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;

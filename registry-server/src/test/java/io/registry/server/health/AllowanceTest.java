@@ -3,7 +3,7 @@ package io.registry.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.net.IpAddresses;
+import io.registry.server.net.ip.IpAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.dns.DnsConfig;
-import io.registry.server.net.IpAddresses;
+import io.registry.server.net.ip.IpAddresses;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +97,7 @@ public final class HistoryOperator {
         PersistentState state = store.state();
         List<ConfigVersion> deleted = state.history().keys(ConfigNames.namespace(namespace)).stream()
                 .filter(key -> !state.configuration().containsKey(key))
-                .map(key -> Objects.requireNonNull(state.history().newest(key)))
+                .flatMap(key -> Stream.ofNullable(state.history().newest(key)))
                 .filter(version -> version.change() == ConfigVersion.Change.DELETED)
                 .sorted(Comparator.comparingLong(ConfigVersion::id).reversed())
                 .toList();

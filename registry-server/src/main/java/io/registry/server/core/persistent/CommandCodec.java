@@ -188,6 +188,39 @@ public final class CommandCodec {
             entry.getPurgeHistoryBuilder().setKey(toMessage(purge.key())).setWriteId(purge.writeId());
         } else if (command instanceof PersistentCommand.RestoreVersion restore) {
             entry.setRestoreVersion(toMessage(restore.version()));
+        } else if (command instanceof PersistentCommand.PublishGray publish) {
+            var out = entry.getPublishGrayBuilder()
+                    .setKey(toMessage(publish.key()))
+                    .setName(publish.name())
+                    .setStamp(toMessage(publish.stamp()));
+            if (publish.rule() != null) {
+                out.setRule(toMessage(publish.rule()));
+            }
+            if (publish.edit() != null) {
+                out.setEdit(toMessage(publish.edit()));
+            }
+            if (publish.replaces() != null) {
+                out.setReplaces(publish.replaces());
+            }
+        } else if (command instanceof PersistentCommand.StopGray stop) {
+            var out = entry.getStopGrayBuilder()
+                    .setKey(toMessage(stop.key()))
+                    .setName(stop.name())
+                    .setStamp(toMessage(stop.stamp()));
+            if (stop.grayMd5() != null) {
+                out.setGrayMd5(stop.grayMd5());
+            }
+        } else if (command instanceof PersistentCommand.PromoteGray promote) {
+            var out = entry.getPromoteGrayBuilder()
+                    .setKey(toMessage(promote.key()))
+                    .setName(promote.name())
+                    .setGrayMd5(promote.grayMd5())
+                    .setStamp(toMessage(promote.stamp()));
+            if (promote.plainMd5() != null) {
+                out.setPlainMd5(promote.plainMd5());
+            }
+        } else if (command instanceof PersistentCommand.RestoreGray restore) {
+            entry.setRestoreGray(toMessage(restore.key(), restore.release()));
         } else if (command instanceof PersistentCommand.PutDrain put) {
             entry.getPutDrainBuilder().setDrain(toMessage(put.drain()));
         } else if (command instanceof PersistentCommand.RemoveDrain remove) {
@@ -416,6 +449,36 @@ public final class CommandCodec {
                 yield new PersistentCommand.PurgeHistory(fromMessage(purge.getKey()), purge.getWriteId());
             }
             case RESTORE_VERSION -> new PersistentCommand.RestoreVersion(fromMessage(entry.getRestoreVersion()));
+            case PUBLISH_GRAY -> {
+                var publish = entry.getPublishGray();
+                yield new PersistentCommand.PublishGray(
+                        fromMessage(publish.getKey()),
+                        publish.getName(),
+                        publish.hasRule() ? fromMessage(publish.getRule()) : null,
+                        publish.hasEdit() ? fromMessage(publish.getEdit()) : null,
+                        publish.hasReplaces() ? publish.getReplaces() : null,
+                        fromMessage(publish.getStamp()));
+            }
+            case STOP_GRAY -> {
+                var stop = entry.getStopGray();
+                yield new PersistentCommand.StopGray(
+                        fromMessage(stop.getKey()),
+                        stop.getName(),
+                        stop.hasGrayMd5() ? stop.getGrayMd5() : null,
+                        fromMessage(stop.getStamp()));
+            }
+            case PROMOTE_GRAY -> {
+                var promote = entry.getPromoteGray();
+                yield new PersistentCommand.PromoteGray(
+                        fromMessage(promote.getKey()),
+                        promote.getName(),
+                        promote.getGrayMd5(),
+                        promote.hasPlainMd5() ? promote.getPlainMd5() : null,
+                        fromMessage(promote.getStamp()));
+            }
+            case RESTORE_GRAY ->
+                new PersistentCommand.RestoreGray(
+                        fromMessage(entry.getRestoreGray().getKey()), fromMessage(entry.getRestoreGray()));
             case PUT_DRAIN ->
                 new PersistentCommand.PutDrain(fromMessage(entry.getPutDrain().getDrain()));
             case REMOVE_DRAIN ->

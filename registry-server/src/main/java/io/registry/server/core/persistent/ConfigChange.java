@@ -2,19 +2,25 @@ package io.registry.server.core.persistent;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The effect of a command on a configuration entry.
- *
- * @param before null if the entry did not exist
- * @param after null if the entry was removed
- */
-public record ConfigChange(
-        ConfigKey key,
-        @Nullable ConfigEntry before,
-        @Nullable ConfigEntry after) {
+/** The effect of a command on a configuration entry. */
+public record ConfigChange(ConfigTexts before, ConfigTexts after) {
 
-    /** Returns whether the text changed. */
+    public ConfigKey key() {
+        return after.key();
+    }
+
+    /** Returns whether a client may get another text now. */
     public boolean textChanged() {
-        return before == null || after == null || !before.md5().equals(after.md5());
+        return !md5(before.plain()).equals(md5(after.plain()))
+                || !before.gray().all().equals(after.gray().all());
+    }
+
+    /** Returns whether this client gets another text now. */
+    public boolean reaches(GrayClient client) {
+        return !before.md5(client).equals(after.md5(client));
+    }
+
+    private static String md5(@Nullable ConfigEntry entry) {
+        return entry == null ? "" : entry.md5();
     }
 }

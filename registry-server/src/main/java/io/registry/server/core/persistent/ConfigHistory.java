@@ -81,14 +81,19 @@ public final class ConfigHistory {
         return byId.get(id);
     }
 
-    /** Returns the versions of an entry, the newest first. */
+    /** Returns the versions of an entry and of its gray releases, the newest first. */
     public List<ConfigVersion> versions(ConfigKey key) {
         return List.copyOf(trail(key).versions().descendingMap().values());
     }
 
+    /** Returns the latest version of the plain text. */
     public @Nullable ConfigVersion newest(ConfigKey key) {
-        Trail trail = trails.get(key);
-        return trail == null ? null : trail.versions().lastEntry().getValue();
+        for (ConfigVersion each : trail(key).versions().descendingMap().values()) {
+            if (each.gray() == null) {
+                return each;
+            }
+        }
+        return null;
     }
 
     /** Returns the entries of a namespace that have versions, in order. */
@@ -124,9 +129,23 @@ public final class ConfigHistory {
      * @param entries the number of entries that exist
      */
     ConfigHistory recorded(
-            ConfigKey key, ConfigVersion.Change change, ConfigEntry entry, long atMillis, Stamp stamp, int entries) {
+            ConfigKey key,
+            ConfigVersion.Change change,
+            ConfigEntry entry,
+            @Nullable GrayRule gray,
+            long atMillis,
+            Stamp stamp,
+            int entries) {
         ConfigHistory history = plus(new ConfigVersion(
-                marks.lastId() + 1, key, change, entry, stamp.user(), stamp.address(), atMillis, stamp.message()));
+                marks.lastId() + 1,
+                key,
+                change,
+                entry,
+                stamp.user(),
+                stamp.address(),
+                atMillis,
+                stamp.message(),
+                gray));
         history = history.with(history.marks.recording(atMillis));
         for (Trail own = history.trail(key); history.mustShorten(own, stamp); own = history.trail(key)) {
             history = history.minus(own.oldest().id());

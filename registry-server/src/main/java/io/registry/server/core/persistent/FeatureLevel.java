@@ -35,8 +35,11 @@ public final class FeatureLevel {
     /** {@link ApiToken}s, external users, roles without users, and the removal of administrators. */
     public static final int ACCOUNTS = 8;
 
+    /** {@link GrayRelease}s and their versions. */
+    public static final int GRAY_RELEASES = 9;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = ACCOUNTS;
+    public static final int SUPPORTED = GRAY_RELEASES;
 
     private FeatureLevel() {}
 

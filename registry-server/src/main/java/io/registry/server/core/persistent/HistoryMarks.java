@@ -42,6 +42,7 @@ record HistoryMarks(long lastId, long sinceMillis, TreePMap<String, Long> forgot
     HistoryMarks forgetting(ConfigVersion version) {
         String namespace = version.key().namespace();
         if (version.change() != ConfigVersion.Change.DELETED
+                || version.gray() != null
                 || version.atMillis() <= forgotten.getOrDefault(namespace, Long.MIN_VALUE)) {
             return this;
         }

@@ -589,13 +589,11 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a configuration entry if it exists, and records a version. */
+    /** Removes a configuration entry and its gray releases, and records their versions. */
     record DeleteConfig(ConfigKey key, Stamp stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.state().configuration().containsKey(key)
-                    ? editor.changeConfig(key, null, stamp)
-                    : editor.absent();
+            return editor.state().texts(key).isAbsent() ? editor.absent() : editor.changeConfig(key, null, stamp);
         }
 
         @Override
@@ -630,7 +628,7 @@ public sealed interface PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigVersion version = editor.state().history().version(versionId);
-            if (version == null || !version.key().equals(key)) {
+            if (version == null || !version.key().equals(key) || version.gray() != null) {
                 return editor.absent();
             }
             ConfigEntry before = editor.state().configuration().get(key);
@@ -734,7 +732,117 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return version.message().isEmpty() ? FeatureLevel.HISTORY : FeatureLevel.MESSAGES_AND_PURGES;
+            return version.gray() != null
+                    ? FeatureLevel.GRAY_RELEASES
+                    : version.message().isEmpty() ? FeatureLevel.HISTORY : FeatureLevel.MESSAGES_AND_PURGES;
+        }
+    }
+
+    /**
+     * Starts or changes a gray release, and records a version. One too many is a conflict.
+     *
+     * @param rule null to keep that of the release, which must then exist; likewise {@code edit}
+     * @param replaces the expected MD5 of the release's text, if it has one; null for an unconditional write
+     */
+    record PublishGray(
+            ConfigKey key,
+            String name,
+            @Nullable GrayRule rule,
+            @Nullable ConfigEdit edit,
+            @Nullable String replaces,
+            Stamp stamp)
+            implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            GrayReleases releases = editor.state().gray().of(key);
+            GrayRelease before = releases.named(name);
+            if (before == null) {
+                if (rule == null || edit == null) {
+                    return editor.absent();
+                }
+                return releases.isFullFor(name)
+                        ? editor.conflict()
+                        : editor.changeGray(key, name, new GrayRelease(rule, edit.applyTo(null, stamp)), stamp);
+            }
+            if (replaces != null && !replaces.equals(before.entry().md5())) {
+                return editor.conflict();
+            }
+            ConfigEntry content = edit == null ? before.entry() : edit.applyTo(before.entry(), stamp);
+            return editor.changeGray(key, name, new GrayRelease(rule == null ? before.rule() : rule, content), stamp);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.GRAY_RELEASES;
+        }
+    }
+
+    /**
+     * Ends a gray release, and records a version.
+     *
+     * @param grayMd5 that of the release's text; null for an unconditional write
+     */
+    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, Stamp stamp) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            GrayRelease release = editor.state().gray().of(key).named(name);
+            if (release == null) {
+                return editor.absent();
+            }
+            return grayMd5 == null || grayMd5.equals(release.entry().md5())
+                    ? editor.changeGray(key, name, null, stamp)
+                    : editor.conflict();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.GRAY_RELEASES;
+        }
+    }
+
+    /**
+     * Makes the text of a gray release the plain one and ends the release, in one step. Records a version of each.
+     *
+     * @param plainMd5 as in {@link RollBackConfig}
+     */
+    record PromoteGray(
+            ConfigKey key,
+            String name,
+            String grayMd5,
+            @Nullable String plainMd5,
+            Stamp stamp) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigTexts texts = editor.state().texts(key);
+            GrayRelease release = texts.gray().named(name);
+            if (release == null) {
+                return editor.absent();
+            }
+            ConfigEntry plain = texts.plain();
+            if (!grayMd5.equals(release.entry().md5())
+                    || plainMd5 != null && !plainMd5.equals(plain == null ? "" : plain.md5())) {
+                return editor.conflict();
+            }
+            editor.changeGray(key, name, null, stamp);
+            return editor.changeConfig(key, release.promoted(plain), stamp);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.GRAY_RELEASES;
+        }
+    }
+
+    /** Adds a gray release from a backup, without a version. */
+    record RestoreGray(ConfigKey key, GrayRelease release) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setGray(key, editor.state().gray().of(key).with(release));
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.GRAY_RELEASES;
         }
     }
 

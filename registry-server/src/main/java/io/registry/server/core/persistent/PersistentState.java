@@ -24,7 +24,8 @@ public record PersistentState(
         TreePMap<ConfigKey, ConfigEntry> configuration,
         TreePMap<String, Drain> drains,
         ConfigHistory history,
-        TreePMap<String, ImportMark> importMarks) {
+        TreePMap<String, ImportMark> importMarks,
+        GrayIndex gray) {
 
     public static final PersistentState EMPTY = new PersistentState(
             TreePMap.empty(),
@@ -34,7 +35,8 @@ public record PersistentState(
             TreePMap.empty(),
             TreePMap.empty(),
             ConfigHistory.EMPTY,
-            TreePMap.empty());
+            TreePMap.empty(),
+            GrayIndex.EMPTY);
 
     /**
      * The persistent state of one service.
@@ -101,17 +103,17 @@ public record PersistentState(
 
     PersistentState withServices(TreePMap<ServiceKey, Service> newServices) {
         return new PersistentState(
-                newServices, namespaces, switches, accounts, configuration, drains, history, importMarks);
+                newServices, namespaces, switches, accounts, configuration, drains, history, importMarks, gray);
     }
 
     PersistentState withNamespaces(TreePMap<String, Namespace> newNamespaces) {
         return new PersistentState(
-                services, newNamespaces, switches, accounts, configuration, drains, history, importMarks);
+                services, newNamespaces, switches, accounts, configuration, drains, history, importMarks, gray);
     }
 
     PersistentState withSwitches(TreePMap<String, String> newSwitches) {
         return new PersistentState(
-                services, namespaces, newSwitches, accounts, configuration, drains, history, importMarks);
+                services, namespaces, newSwitches, accounts, configuration, drains, history, importMarks, gray);
     }
 
     /**
@@ -121,31 +123,47 @@ public record PersistentState(
     public PersistentState portable() {
         return withAccounts(accounts.withoutKeys())
                 .withSwitches(switches.minusAll(ClusterSwitches.ALL))
-                .withHistory(history.portable());
+                .withHistory(history.portable())
+                .withGray(gray.portable());
     }
 
     PersistentState withAccounts(Accounts newAccounts) {
         return new PersistentState(
-                services, namespaces, switches, newAccounts, configuration, drains, history, importMarks);
+                services, namespaces, switches, newAccounts, configuration, drains, history, importMarks, gray);
     }
 
     PersistentState withConfiguration(TreePMap<ConfigKey, ConfigEntry> newConfiguration) {
         return new PersistentState(
-                services, namespaces, switches, accounts, newConfiguration, drains, history, importMarks);
+                services, namespaces, switches, accounts, newConfiguration, drains, history, importMarks, gray);
     }
 
     PersistentState withHistory(ConfigHistory newHistory) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, drains, newHistory, importMarks);
+                services, namespaces, switches, accounts, configuration, drains, newHistory, importMarks, gray);
     }
 
     PersistentState withDrains(TreePMap<String, Drain> newDrains) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, newDrains, history, importMarks);
+                services, namespaces, switches, accounts, configuration, newDrains, history, importMarks, gray);
     }
 
     PersistentState withImportMarks(TreePMap<String, ImportMark> newMarks) {
-        return new PersistentState(services, namespaces, switches, accounts, configuration, drains, history, newMarks);
+        return new PersistentState(
+                services, namespaces, switches, accounts, configuration, drains, history, newMarks, gray);
+    }
+
+    PersistentState withGray(GrayIndex newGray) {
+        return new PersistentState(
+                services, namespaces, switches, accounts, configuration, drains, history, importMarks, newGray);
+    }
+
+    public ConfigTexts texts(ConfigKey key) {
+        return new ConfigTexts(key, configuration.get(key), gray.of(key));
+    }
+
+    /** Counts what the limit on entries counts: those, and their gray releases. */
+    public int textCount() {
+        return configuration.size() + gray.size();
     }
 
     /** Returns {@link Service#EMPTY} for an unknown service. */

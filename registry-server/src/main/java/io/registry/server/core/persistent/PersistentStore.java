@@ -3,6 +3,7 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The state machine of persistent state: a pure function of the state and the command, the same on every node.
@@ -77,19 +78,13 @@ public final class PersistentStore {
                 changes.add(new PersistentChange(key, service, null).asRestored());
             }
         });
-        before.configuration().forEach((key, entry) -> {
-            if (!other.configuration().containsKey(key)) {
-                changes.add(
-                        PersistentChange.of(new ConfigChange(key, entry, null)).asRestored());
-            }
-        });
-        other.configuration().forEach((key, entry) -> {
-            ConfigEntry known = before.configuration().get(key);
-            if (!entry.equals(known)) {
-                changes.add(
-                        PersistentChange.of(new ConfigChange(key, known, entry)).asRestored());
-            }
-        });
+        Stream.of(before, other)
+                .flatMap(each ->
+                        Stream.concat(each.configuration().keySet().stream(), each.gray().byEntry().keySet().stream()))
+                .distinct()
+                .map(key -> new ConfigChange(before.texts(key), other.texts(key)))
+                .filter(change -> !change.before().equals(change.after()))
+                .forEach(change -> changes.add(PersistentChange.of(change).asRestored()));
         state = other;
         bytes = StateBytes.of(other);
         return changes;

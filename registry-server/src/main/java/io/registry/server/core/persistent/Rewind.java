@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The plan that takes a namespace back to a point in time. Changes made at that very millisecond stay. Every member
- * derives the plan from its state, so the command holds only the token.
+ * derives the plan from its state, so the command holds only the token. It covers plain texts: a gray release stays, unless
+ * its entry is deleted.
  *
  * @param steps in key order
  * @param incomplete the entries whose state at that time is no longer known, or was dated by a wrong clock, in key order; they stay as they are
@@ -75,7 +76,9 @@ public record Rewind(
         List<ConfigKey> incomplete = new ArrayList<>();
         for (ConfigKey key : keys) {
             ConfigEntry current = state.configuration().get(key);
-            List<ConfigVersion> versions = history.versions(key);
+            List<ConfigVersion> versions = history.versions(key).stream()
+                    .filter(version -> version.gray() == null)
+                    .toList();
             ConfigVersion next = firstAfter(versions, atMillis);
             ConfigEntry then =
                     next == null ? current : next.change() == ConfigVersion.Change.CREATED ? null : next.entry();

@@ -36,7 +36,11 @@ public final class StateBytes {
         for (Map.Entry<ConfigKey, ConfigEntry> entry : state.configuration().entrySet()) {
             bytes += config(entry.getKey(), entry.getValue());
         }
-        return bytes;
+        return bytes
+                + state.gray()
+                        .all()
+                        .mapToLong(each -> grayRelease(each.getKey(), each.getValue()))
+                        .sum();
     }
 
     public static long service(ServiceKey key, PersistentState.Service service) {
@@ -61,6 +65,24 @@ public final class StateBytes {
                 + labels(entry);
     }
 
+    public static long grayRelease(ConfigKey key, GrayRelease release) {
+        return config(key, release.entry()) + rule(release.rule());
+    }
+
+    /** A rule also holds its parsed form. */
+    private static long rule(@Nullable GrayRule rule) {
+        return rule == null
+                ? 0
+                : 4 * OBJECT
+                        + text(rule.name())
+                        + 2 * text(rule.expression())
+                        + (ENTRY + TEXT)
+                                * rule.expression()
+                                        .chars()
+                                        .filter(c -> c == ',' || c == '=')
+                                        .count();
+    }
+
     private static long labels(ConfigEntry entry) {
         long bytes = entry.description().isEmpty() ? 0 : text(entry.description());
         for (String tag : entry.tags()) {
@@ -76,7 +98,8 @@ public final class StateBytes {
                 + config(version.key(), version.entry())
                 + text(version.user())
                 + text(version.address())
-                + (version.message().isEmpty() ? 0 : text(version.message()));
+                + (version.message().isEmpty() ? 0 : text(version.message()))
+                + rule(version.gray());
     }
 
     private static long text(String text) {

@@ -22,19 +22,20 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
  * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
  * checksum. There is one record per service, namespace, switch, user, defined role, API token, permission, signing key,
- * configuration entry, drain, version and import mark.
+ * configuration entry, gray release, drain, version and import mark.
  * Records are sorted by key, so equal states have equal bytes in every process.
  *
  * <p><b>Threading</b>: thread-safe.
@@ -90,6 +91,9 @@ public final class StateCodec {
                     .setEntry(toMessage(each.getValue()));
             writeRecord(out, record().setConfig(config));
         }
+        for (Map.Entry<ConfigKey, GrayReleases> each : state.gray().byEntry().entrySet()) {
+            writeGray(out, each.getKey(), each.getValue());
+        }
         for (Drain each : state.drains().values()) {
             writeRecord(out, record().setDrain(toMessage(each)));
         }
@@ -109,6 +113,17 @@ public final class StateCodec {
         writeRecord(out, record());
         out.writeLong(checked.getChecksum().getValue());
         out.flush();
+    }
+
+    private static void writeGray(OutputStream out, ConfigKey key, GrayReleases releases) throws IOException {
+        for (GrayRelease each : releases.all()) {
+            writeRecord(out, record().setGrayRelease(toMessage(key, each)));
+        }
+        if (releases.changedMillis() != releases.portable().changedMillis()) {
+            var end =
+                    PersistentProto.GrayEnd.newBuilder().setKey(toMessage(key)).setAtMillis(releases.changedMillis());
+            writeRecord(out, record().setGrayEnd(end));
+        }
     }
 
     /** Encodes a state to measure its size. */
@@ -183,6 +198,8 @@ public final class StateCodec {
 
         void config(ConfigKey key, ConfigEntry entry);
 
+        void grayRelease(ConfigKey key, GrayRelease release);
+
         void drain(Drain drain);
 
         void version(ConfigVersion version);
@@ -198,21 +215,22 @@ public final class StateCodec {
      */
     public static PersistentState read(InputStream stream) throws IOException {
         StateBuilder builder = new StateBuilder();
-        read(stream, builder, builder::marks);
+        read(stream, builder, builder);
         return builder.state();
     }
 
     /**
-     * Streams a snapshot without the marks of its history, which hold only in its own cluster. The checksum is verified only after the last record.
+     * Streams a snapshot without the marks of its history and the ends of gray releases, which hold only in its own cluster. The checksum is verified only after the last record.
      *
      * @throws IOException if it is corrupt or unreadable
      * @throws DecodeException if its version or a record is unknown
      */
     public static void read(InputStream stream, Records records) throws IOException {
-        read(stream, records, marks -> {});
+        read(stream, records, null);
     }
 
-    private static void read(InputStream stream, Records records, Consumer<HistoryMarks> marks) throws IOException {
+    /** {@code whole} also gets the records that a backup lacks. */
+    private static void read(InputStream stream, Records records, @Nullable StateBuilder whole) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(stream, CHUNK), new CRC32C());
         DataInputStream in = new DataInputStream(checked);
         try {
@@ -226,7 +244,7 @@ public final class StateCodec {
                         + "; a newer server has written it)");
             }
             for (byte[] record = next(in); record.length > 0; record = next(in)) {
-                readRecord(ByteBuffer.wrap(record), records, marks);
+                readRecord(ByteBuffer.wrap(record), records, whole);
             }
             long sum = checked.getChecksum().getValue();
             if (in.readLong() != sum) {
@@ -257,7 +275,7 @@ public final class StateCodec {
         return record;
     }
 
-    private static void readRecord(ByteBuffer bytes, Records records, Consumer<HistoryMarks> marks) {
+    private static void readRecord(ByteBuffer bytes, Records records, @Nullable StateBuilder whole) {
         PersistentProto.Record record = Messages.parse(PersistentProto.Record.parser(), bytes);
         if (record.getContentCase() != PersistentProto.Record.ContentCase.CONTENT_NOT_SET) {
             Messages.requireNothingSkipped(record, bytes);
@@ -278,11 +296,25 @@ public final class StateCodec {
                         fromMessage(record.getConfig().getEntry()));
             case DRAIN -> records.drain(fromMessage(record.getDrain()));
             case VERSION -> records.version(fromMessage(record.getVersion()));
-            case HISTORY -> marks.accept(fromMessage(record.getHistory()));
+            case GRAY_RELEASE ->
+                records.grayRelease(
+                        fromMessage(record.getGrayRelease().getKey()), fromMessage(record.getGrayRelease()));
+            case HISTORY -> {
+                if (whole != null) {
+                    whole.marks(fromMessage(record.getHistory()));
+                }
+            }
+            case GRAY_END -> {
+                if (whole != null) {
+                    whole.grayEnd(
+                            fromMessage(record.getGrayEnd().getKey()),
+                            record.getGrayEnd().getAtMillis());
+                }
+            }
             case IMPORT_MARK -> records.importMark(fromMessage(record.getImportMark()));
             case CONTENT_NOT_SET ->
                 throw new DecodeException("kind of record: " + Messages.skippedField(record, bytes)
-                        + " (expected: 1..13; a newer server has written it)");
+                        + " (expected: 1..15; a newer server has written it)");
         }
     }
 
@@ -300,6 +332,8 @@ public final class StateCodec {
         private final TreeMap<String, Drain> drains = new TreeMap<>();
         private final TreeMap<String, ImportMark> importMarks = new TreeMap<>();
         private ConfigHistory history = ConfigHistory.EMPTY;
+        private GrayIndex gray = GrayIndex.EMPTY;
+        private @Nullable ConfigKey versioned;
 
         /** By MD5, the texts of the entry whose versions are being read. */
         private final Map<String, ConfigEntry> texts = new HashMap<>();
@@ -356,21 +390,32 @@ public final class StateCodec {
 
         @Override
         public void version(ConfigVersion version) {
-            ConfigVersion before = history.newest(version.key());
-            if (before == null) {
+            ConfigKey key = version.key().equals(versioned) ? Objects.requireNonNull(versioned) : version.key();
+            if (!key.equals(versioned)) {
+                versioned = key;
                 texts.clear();
+                gray.of(key).all().forEach(release -> texts.put(release.entry().md5(), release.entry()));
                 ConfigEntry current = configuration.get(version.key());
                 if (current != null) {
                     texts.put(current.md5(), current);
                 }
             }
             ConfigEntry same = texts.putIfAbsent(version.entry().md5(), version.entry());
-            history = history.plus(version.sharing(before == null ? version.key() : before.key(), same));
+            history = history.plus(version.sharing(key, same));
         }
 
         @Override
         public void importMark(ImportMark mark) {
             importMarks.put(mark.item(), mark);
+        }
+
+        @Override
+        public void grayRelease(ConfigKey key, GrayRelease release) {
+            gray = gray.with(key, gray.of(key).with(release));
+        }
+
+        private void grayEnd(ConfigKey key, long atMillis) {
+            gray = gray.with(key, gray.of(key).changedAt(atMillis));
         }
 
         private void marks(HistoryMarks marks) {
@@ -392,7 +437,8 @@ public final class StateCodec {
                     TreePMap.from(configuration),
                     TreePMap.from(drains),
                     history,
-                    TreePMap.from(importMarks));
+                    TreePMap.from(importMarks),
+                    gray);
         }
     }
 }

@@ -133,11 +133,17 @@ final class StateEditor {
         return putConfig(key, entry);
     }
 
-    /** Gives an entry the content of another, and records a version. Does nothing if it has that content. */
+    /**
+     * Gives an entry the content of another, and records a version. Does nothing if it has that content. A removal also ends
+     * its gray releases.
+     */
     PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, Stamp stamp) {
+        if (content == null) {
+            state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, stamp));
+        }
         ConfigEntry before = state.configuration().get(key);
         if (content == null ? before == null : before != null && content.hasContentOf(before)) {
-            return PersistentChange.ELSEWHERE;
+            return configChange(key);
         }
         // The clock of the member that made the change before may be ahead.
         ConfigVersion newest = state.history().newest(key);
@@ -152,15 +158,13 @@ final class StateEditor {
         ConfigEntry after = content == null ? null : content.sharingText(before).written(before, at, stamp.writeId());
         PersistentChange change = putConfig(key, after);
         if (!dryRun) {
-            ConfigVersion.Change kind = before == null
-                    ? ConfigVersion.Change.CREATED
-                    : after == null ? ConfigVersion.Change.DELETED : ConfigVersion.Change.UPDATED;
             ConfigEntry kept = Objects.requireNonNull(before == null ? after : before);
             setHistory(state.history()
                     .recorded(
                             newest == null ? key : newest.key(),
-                            kind,
+                            kind(before, after),
                             kept,
+                            null,
                             ownTime ? stamp.atMillis() : at,
                             stamp,
                             state.configuration().size()));
@@ -169,9 +173,79 @@ final class StateEditor {
     }
 
     private PersistentChange putConfig(ConfigKey key, @Nullable ConfigEntry entry) {
-        ConfigEntry before = state.configuration().get(key);
         state = state.withConfiguration(set(state.configuration(), key, entry, StateBytes::config));
-        return PersistentChange.of(new ConfigChange(key, before, entry));
+        return setGray(key, state.gray().of(key));
+    }
+
+    private static ConfigVersion.Change kind(@Nullable Object before, @Nullable Object after) {
+        return before == null
+                ? ConfigVersion.Change.CREATED
+                : after == null ? ConfigVersion.Change.DELETED : ConfigVersion.Change.UPDATED;
+    }
+
+    /** Gives a gray release the rule and content of another, and records a version. Does nothing if it has both. */
+    PersistentChange changeGray(ConfigKey key, String name, @Nullable GrayRelease content, Stamp stamp) {
+        ConfigTexts texts = state.texts(key);
+        GrayRelease before = texts.gray().named(name);
+        if (content == null
+                ? before == null
+                : before != null
+                        && content.rule().equals(before.rule())
+                        && content.entry().hasContentOf(before.entry())) {
+            return configChange(key);
+        }
+        // Later than all that a client may hold, whatever the clocks say.
+        long at = Math.max(
+                stamp.atMillis(),
+                1
+                        + Math.max(
+                                texts.gray().changedMillis(),
+                                texts.plain() == null ? 0 : texts.plain().changedMillis()));
+        ConfigEntry earlier = before == null ? null : before.entry();
+        GrayRelease after = content == null
+                ? null
+                : new GrayRelease(
+                        content.rule(), content.entry().sharingText(earlier).written(earlier, at, stamp.writeId()));
+        setGray(
+                key,
+                after == null
+                        ? texts.gray().without(name).changedAt(at)
+                        : texts.gray().with(after));
+        if (!dryRun) {
+            GrayRelease kept = Objects.requireNonNull(before == null ? after : before);
+            setHistory(state.history()
+                    .recorded(
+                            key,
+                            kind(before, after),
+                            kept.entry(),
+                            kept.rule(),
+                            stamp.atMillis(),
+                            stamp,
+                            state.configuration().size()));
+        }
+        return configChange(key);
+    }
+
+    /** Sets the gray releases of an entry without a version. The time of ended ones is kept only while clients need it. */
+    PersistentChange setGray(ConfigKey key, GrayReleases releases) {
+        ConfigEntry plain = state.configuration().get(key);
+        GrayReleases before = state.gray().of(key);
+        GrayReleases after = releases.isEmpty() && (plain == null || plain.changedMillis() > releases.changedMillis())
+                ? GrayReleases.NONE
+                : releases;
+        if (!after.equals(before)) {
+            before.all().forEach(release -> growth -= StateBytes.grayRelease(key, release));
+            after.all().forEach(release -> growth += StateBytes.grayRelease(key, release));
+            state = state.withGray(state.gray().with(key, after));
+        }
+        return configChange(key);
+    }
+
+    /** Returns all that the command has done to an entry so far, so that listeners see no step in between. */
+    private PersistentChange configChange(ConfigKey key) {
+        return hasEdited()
+                ? PersistentChange.of(new ConfigChange(initial.texts(key), state.texts(key)))
+                : PersistentChange.ELSEWHERE;
     }
 
     PersistentChange setHistory(ConfigHistory history) {

@@ -3,6 +3,7 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.persistent.PersistentCommand.Ended;
 import io.registry.server.schema.PersistentProto;
@@ -27,6 +28,8 @@ public final class ValueCodecs {
     private static final List<ConfigVersion.Change> CHANGES =
             List.of(ConfigVersion.Change.CREATED, ConfigVersion.Change.UPDATED, ConfigVersion.Change.DELETED);
 
+    private static final List<GrayRule.Kind> GRAY_KINDS =
+            List.of(GrayRule.Kind.ADDRESSES, GrayRule.Kind.LABELS, GrayRule.Kind.PERCENT);
     private static final List<HistoryRules> RULES = List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5);
 
     private ValueCodecs() {}
@@ -424,7 +427,7 @@ public final class ValueCodecs {
     }
 
     static PersistentProto.ConfigVersion toMessage(ConfigVersion version) {
-        return PersistentProto.ConfigVersion.newBuilder()
+        var out = PersistentProto.ConfigVersion.newBuilder()
                 .setId(version.id())
                 .setKey(toMessage(version.key()))
                 .setChange(CHANGES.indexOf(version.change()))
@@ -432,8 +435,11 @@ public final class ValueCodecs {
                 .setUser(version.user())
                 .setAddress(version.address())
                 .setAtMillis(version.atMillis())
-                .setMessage(version.message())
-                .build();
+                .setMessage(version.message());
+        if (version.gray() != null) {
+            out.setGray(toMessage(version.gray()));
+        }
+        return out.build();
     }
 
     static ConfigVersion fromMessage(PersistentProto.ConfigVersion version) {
@@ -445,7 +451,37 @@ public final class ValueCodecs {
                 version.getUser(),
                 version.getAddress(),
                 version.getAtMillis(),
-                version.getMessage());
+                version.getMessage(),
+                version.hasGray() ? fromMessage(version.getGray()) : null);
+    }
+
+    static PersistentProto.GrayRule toMessage(GrayRule rule) {
+        return PersistentProto.GrayRule.newBuilder()
+                .setName(rule.name())
+                .setKind(GRAY_KINDS.indexOf(rule.kind()))
+                .setExpression(rule.expression())
+                .build();
+    }
+
+    static GrayRule fromMessage(PersistentProto.GrayRule rule) {
+        GrayRule.Kind kind = Messages.constant("kind of gray rule", GRAY_KINDS, rule.getKind());
+        try {
+            return new GrayRule(rule.getName(), kind, rule.getExpression());
+        } catch (IllegalArgumentException e) {
+            throw new DecodeException("gray rule: " + e.getMessage());
+        }
+    }
+
+    static PersistentProto.GrayRelease toMessage(ConfigKey key, GrayRelease release) {
+        return PersistentProto.GrayRelease.newBuilder()
+                .setKey(toMessage(key))
+                .setRule(toMessage(release.rule()))
+                .setEntry(toMessage(release.entry()))
+                .build();
+    }
+
+    static GrayRelease fromMessage(PersistentProto.GrayRelease release) {
+        return new GrayRelease(fromMessage(release.getRule()), fromMessage(release.getEntry()));
     }
 
     static PersistentProto.HistoryMarks toMessage(HistoryMarks marks) {

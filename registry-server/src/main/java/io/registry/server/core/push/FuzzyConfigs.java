@@ -58,8 +58,9 @@ record FuzzyConfigs(PersistentStore store) implements FuzzyCatalog<ConfigKey> {
     public void onPresence(RegistryEvent event, BiConsumer<ConfigKey, Boolean> changed) {
         if (event instanceof RegistryEvent.ConfigChanged config) {
             ConfigChange change = config.change();
-            if (change.before() == null || change.after() == null) {
-                changed.accept(change.key(), change.after() != null);
+            boolean present = change.after().plain() != null;
+            if (present != (change.before().plain() != null)) {
+                changed.accept(change.key(), present);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.registry.server.http.servlet;
 
-import io.registry.server.net.IpAddresses;
-import io.registry.server.net.IpNetworks;
+import io.registry.server.net.ip.IpAddresses;
+import io.registry.server.net.ip.IpNetworks;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -112,8 +112,20 @@ class PersistentFormatTest {
             new PersistentCommand.DeleteUser("k"),
             new PersistentCommand.DemoteUser("l"));
 
+    private static final GrayRule CANARY = new GrayRule("canary", GrayRule.Kind.LABELS, "a=b,c");
+    private static final List<PersistentCommand> GRAY = List.of(
+            new PersistentCommand.RestoreGray(
+                    CONFIG,
+                    new GrayRelease(
+                            new GrayRule("beta", GrayRule.Kind.ADDRESSES, "127.0.1.0/24"),
+                            new ConfigEntry("d", "e", "yaml", "f", "g", 1, 2, 3))),
+            new PersistentCommand.PublishGray(
+                    CONFIG, "canary", CANARY, new ConfigEdit("h", "i", null, "j", null, "", null, null), "k", STAMP),
+            new PersistentCommand.PromoteGray(CONFIG, "canary", "i", "", STAMP),
+            new PersistentCommand.StopGray(CONFIG, "other", "l", STAMP));
+
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS).flatMap(List::stream);
+        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY).flatMap(List::stream);
     }
 
     @Test
@@ -147,7 +159,7 @@ class PersistentFormatTest {
             assertThat(command.featureLevel() == FeatureLevel.HISTORY_SHARES)
                     .as("%s", command)
                     .isEqualTo(command.toString().contains("rules=LEVEL_5")
-                            && command.featureLevel() != FeatureLevel.MESSAGES_AND_PURGES);
+                            && command.featureLevel() < FeatureLevel.MESSAGES_AND_PURGES);
         }
     }
 
@@ -213,6 +225,20 @@ class PersistentFormatTest {
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
         assertThat(ACCOUNTS).extracting(PersistentCommand::featureLevel).containsOnly(8);
+    }
+
+    @Test
+    void grayReleasesKeepTheirBytesTheirSizeAndNeedTheirLevel() throws IOException {
+        PersistentStore store = new PersistentStore();
+        GRAY.forEach(store::apply);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+
+        byte[] bytes = Golden.verified("snapshot.gray", out.toByteArray());
+
+        assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
+        assertThat(store.state().history().bytes()).isEqualTo(3788);
+        assertThat(GRAY).extracting(PersistentCommand::featureLevel).containsOnly(9);
     }
 
     @Test

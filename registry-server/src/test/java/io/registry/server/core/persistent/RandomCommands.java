@@ -90,6 +90,12 @@ public final class RandomCommands {
             return CHANGES.get(random.nextInt(CHANGES.size()));
         } else if (type == HistoryRules.class) {
             return random.nextBoolean() ? HistoryRules.LEVEL_3 : HistoryRules.LEVEL_5;
+        } else if (type == GrayRule.class) {
+            return switch (random.nextInt(3)) {
+                case 0 -> new GrayRule(text(), GrayRule.Kind.ADDRESSES, "127.0.0.1,fd00::/" + random.nextInt(129));
+                case 1 -> new GrayRule(text(), GrayRule.Kind.LABELS, "a=b,c&&d=" + random.nextInt(3));
+                default -> new GrayRule(text(), GrayRule.Kind.PERCENT, Integer.toString(random.nextInt(100)));
+            };
         } else if (type == Map.class) {
             Map<String, String> pairs = new LinkedHashMap<>();
             for (int i = random.nextInt(5); i > 0; i--) {

@@ -69,8 +69,8 @@ class StateCodecTest {
                 .allSatisfy(change -> {
                     ConfigChange config = change.configs().get(0);
                     assertThat(config.after())
-                            .isEqualTo(other.configuration().get(config.key()))
-                            .isNotEqualTo(before.configuration().get(config.key()));
+                            .isEqualTo(other.texts(config.key()))
+                            .isNotEqualTo(before.texts(config.key()));
                 });
         assertThat(other.drains()).isNotEqualTo(before.drains());
         assertThat(changes).startsWith(PersistentChange.ELSEWHERE);

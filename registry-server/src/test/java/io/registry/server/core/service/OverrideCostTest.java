@@ -9,6 +9,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.persistent.GrayIndex;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -109,7 +110,8 @@ class OverrideCostTest {
                 empty.configuration(),
                 empty.drains(),
                 empty.history(),
-                empty.importMarks());
+                empty.importMarks(),
+                GrayIndex.EMPTY);
         core.loop.post(() -> core.store.restore(state).forEach(core.services::changed));
         assertThat(core.shown(ORDERS)).hasSize(instanceCount);
     }

@@ -1,4 +1,4 @@
-package io.registry.server.net;
+package io.registry.server.net.ip;
 
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.net.InetAddress;

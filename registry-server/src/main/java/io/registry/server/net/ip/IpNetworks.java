@@ -1,4 +1,4 @@
-package io.registry.server.net;
+package io.registry.server.net.ip;
 
 import java.net.InetAddress;
 import java.util.List;
