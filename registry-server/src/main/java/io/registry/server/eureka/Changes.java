@@ -5,6 +5,7 @@ import io.registry.server.eureka.ListedInstance.Action;
 import io.registry.server.http.RecordJson;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,12 +38,17 @@ final class Changes {
     }
 
     /** {@code bytes} and {@code digest} are those of the instance's JSON. */
-    private record Change(ListedInstance instance, long atNanos, int bytes, long digest) {}
+    private record Change(String application, ListedInstance instance, long atNanos, int bytes, long digest) {}
 
     private final LongUnaryOperator room;
 
     /** The oldest first. */
     private final Map<Key, Change> latest = new LinkedHashMap<>();
+
+    /** The applications whose changes or instances are no longer those of {@link #arranged}. */
+    private final Set<String> outdated = new HashSet<>();
+
+    private Delta arranged = Delta.EMPTY;
 
     /** Changes up to this time may be missing. */
     private long gapNanos;
@@ -63,20 +69,22 @@ final class Changes {
             List<ListedInstance> old = before.application(application);
             List<ListedInstance> current = after.application(application);
             if (!old.equals(current)) {
-                compare(old, current, nowNanos);
+                outdated.add(application);
+                compare(application, old, current, nowNanos);
             }
         }
         long left = latest.values().stream().mapToLong(Change::bytes).sum();
         long bytesMax = room.applyAsLong(bytes);
         for (Iterator<Change> oldest = latest.values().iterator(); left > bytesMax; oldest.remove()) {
             Change dropped = oldest.next();
+            outdated.add(dropped.application());
             gapNanos = dropped.atNanos();
             left -= dropped.bytes();
         }
         bytes = left;
     }
 
-    private void compare(List<ListedInstance> before, List<ListedInstance> after, long nowNanos) {
+    private void compare(String application, List<ListedInstance> before, List<ListedInstance> after, long nowNanos) {
         Map<Key, ListedInstance> left = new LinkedHashMap<>();
         before.forEach(each -> left.put(Key.of(each), each));
         for (ListedInstance instance : after) {
@@ -85,26 +93,33 @@ final class Changes {
             if (!instance.equals(old)) {
                 // A client that missed the removal still has the instance.
                 boolean known = old != null || latest.containsKey(key);
-                add(key, instance.as(known ? Action.MODIFIED : Action.ADDED), nowNanos);
+                add(application, key, instance.as(known ? Action.MODIFIED : Action.ADDED), nowNanos);
             }
         }
-        left.forEach((key, gone) -> add(key, gone.as(Action.DELETED), nowNanos));
+        left.forEach((key, gone) -> add(application, key, gone.as(Action.DELETED), nowNanos));
     }
 
-    private void add(Key key, ListedInstance instance, long nowNanos) {
+    private void add(String application, Key key, ListedInstance instance, long nowNanos) {
         byte[] json = RecordJson.bytes(instance.info());
         long digest = ByteBuffer.wrap(Sha256.of(json)).getLong();
         latest.remove(key);
-        latest.put(key, new Change(instance, nowNanos, json.length, digest));
+        latest.put(key, new Change(application, instance, nowNanos, json.length, digest));
     }
 
     /** Forgets the changes before the window; returns whether there were any. */
     boolean expire(long nowNanos) {
-        boolean any = latest.values().removeIf(change -> nowNanos - change.atNanos() > WINDOW.toNanos());
-        if (any) {
-            bytes = latest.values().stream().mapToLong(Change::bytes).sum();
+        int count = latest.size();
+        long left = bytes;
+        for (Iterator<Change> oldest = latest.values().iterator(); oldest.hasNext(); oldest.remove()) {
+            Change change = oldest.next();
+            if (nowNanos - change.atNanos() <= WINDOW.toNanos()) {
+                break;
+            }
+            outdated.add(change.application());
+            left -= change.bytes();
         }
-        return any;
+        bytes = left;
+        return latest.size() < count;
     }
 
     long bytes() {
@@ -116,11 +131,19 @@ final class Changes {
         return nowNanos - gapNanos >= WINDOW.toNanos();
     }
 
-    /** Returns the changes, which have led to the list {@code all}. */
+    /**
+     * Returns the changes, which have led to the list {@code all}. After a start or a large deployment they cover most
+     * instances for a whole window, so only the outdated applications are arranged anew.
+     */
     Delta delta(ApplicationList all) {
         long digest = latest.values().stream().mapToLong(Change::digest).sum();
         // Positive, and exact also for a client that reads it as a double.
         String version = String.valueOf(digest >>> 11);
-        return Delta.of(ApplicationList.of(latest.values().stream().map(Change::instance)), all, version);
+        ApplicationList changes = ApplicationList.of(latest.values().stream()
+                .filter(change -> outdated.contains(change.application()))
+                .map(Change::instance));
+        arranged = arranged.renew(outdated, changes, all, version);
+        outdated.clear();
+        return arranged;
     }
 }

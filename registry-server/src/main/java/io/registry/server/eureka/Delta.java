@@ -44,11 +44,12 @@ record Delta(ApplicationList entries, String version) {
         }
     }
 
-    /** Arranges {@code changes}, which lead to the list {@code all}. */
-    static Delta of(ApplicationList changes, ApplicationList all, String version) {
-        SortedMap<String, List<ListedInstance>> entries = new TreeMap<>();
-        changes.applications().forEach((name, changed) -> entries.put(name, arrange(changed, all.application(name))));
-        return new Delta(new ApplicationList(entries), version);
+    /** Replaces the entries of some applications by their {@code changes}, which lead to the list {@code all}. */
+    Delta renew(Set<String> applications, ApplicationList changes, ApplicationList all, String nextVersion) {
+        SortedMap<String, List<ListedInstance>> next = new TreeMap<>(entries.applications());
+        next.keySet().removeAll(applications);
+        changes.applications().forEach((name, changed) -> next.put(name, arrange(changed, all.application(name))));
+        return new Delta(new ApplicationList(next), nextVersion);
     }
 
     private static List<ListedInstance> arrange(List<ListedInstance> changed, List<ListedInstance> current) {

@@ -132,6 +132,24 @@ class DeltasTest {
     }
 
     @Test
+    void eachEntryStaysForItsOwnWindowWhateverOtherApplicationsDo() {
+        register("cart", "a", 1, "UP");
+        register("orders", "b", 2, "UP");
+        assertThat(entries()).containsExactly("a ADDED", "b ADDED");
+
+        register("orders", "c", 3, "UP");
+        core.time.advance(POLL);
+        assertThat(entries()).containsExactly("a ADDED", "b ADDED", "c ADDED");
+
+        register("stock", "d", 4, "UP");
+        core.time.advance(Changes.WINDOW.minusSeconds(1));
+        assertThat(entries()).containsExactly("c ADDED", "d ADDED");
+
+        core.time.advance(POLL);
+        assertThat(entries()).containsExactly("d ADDED");
+    }
+
+    @Test
     void removalsComeLast() {
         register("orders", "a", 1, "UP");
         entries();
