@@ -85,6 +85,8 @@ public interface ConfigService extends AutoCloseable {
      * the entry exists. An entry that is deleted between that check and the write is created again.
      *
      * @return false if the entry has another text or was deleted; it is unchanged then
+     * @throws io.registry.api.error.RegistryException with {@code ILLEGAL_STATE} if the expected text is that of a gray
+     *     release which this client is served; the entry is unchanged then
      */
     boolean replaceConfig(Config expected, String text);
 

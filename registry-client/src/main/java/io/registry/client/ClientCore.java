@@ -74,6 +74,9 @@ final class ClientCore {
     /** The number of health checks spread over a new connection's probation. */
     private static final int PROBATION_CHECKS = 3;
 
+    /** The prefix of an application's labels among those of the connection. */
+    private static final String APPLICATION_LABEL = "app_";
+
     private static final Duration IDLE_MAX = Duration.ofSeconds(5);
     private static final Duration CLOSE_MAX = Duration.ofMillis(200);
 
@@ -126,10 +129,8 @@ final class ClientCore {
         this.grpc = new GrpcClient(runtime, config(options, tls), servers, cache, new Connections(), counters);
         this.redo = new RedoService(loop, grpc, tokens, options.redoInterval(), counters);
         this.requests = new SingleRequests(grpc, tokens);
-        ConfigFiles copies =
-                new ConfigFiles(runtime, directory.resolve("config"), options.endpoint(), options.servers());
-        ConfigFiles good =
-                new ConfigFiles(runtime, directory.resolve("config-good"), options.endpoint(), options.servers());
+        ConfigFiles copies = configFiles(directory.resolve("config"));
+        ConfigFiles good = configFiles(directory.resolve("config-good"));
         this.configs = new ConfigEntries(loop, grpc, redo, outage, copies, good, listeners.unshared());
         this.configWrites = new ConfigWrites(requests, configs);
         this.watches = new FuzzyWatches(loop, redo, options.namespace(), listeners);
@@ -137,11 +138,28 @@ final class ClientCore {
         this.grpcProxy =
                 new NamingGrpcClientProxy(loop, grpc, redo, requests, tokens, cache, queryCache, options.namespace());
         this.httpProxy = new NamingHttpClientProxy(
-                loop, http, tokens, cache, queryCache, options.contextPath(), options.namespace(), counters);
+                loop,
+                http,
+                tokens,
+                cache,
+                queryCache,
+                options.contextPath(),
+                options.namespace(),
+                options.labels().zone(),
+                counters);
         this.proxy = overGrpc() ? new NamingClientProxyDelegate(grpcProxy, httpProxy) : httpProxy;
         this.endpoint = options.endpoint().isEmpty()
                 ? null
                 : new EndpointList(runtime, options.endpoint(), servers, this::serversChanged, tls);
+    }
+
+    private ConfigFiles configFiles(Path parent) {
+        return new ConfigFiles(
+                runtime,
+                parent,
+                options.endpoint(),
+                options.servers(),
+                options.labels().audience());
     }
 
     private static GrpcConfig config(ClientOptions options, @Nullable TlsContexts tls) {
@@ -151,6 +169,7 @@ final class ClientCore {
         labels.put(ConnectionSetupRequest.LABEL_APP, options.appName());
         labels.put("tls.enable", Boolean.toString(tls != null));
         labels.put(ClientMessageLimit.LABEL, Integer.toString(options.maxMessageBytes()));
+        options.labels().values().forEach((name, value) -> labels.put(APPLICATION_LABEL + name, value));
         return new GrpcConfig(
                 options.grpcPortOffset(),
                 options.maxMessageBytes(),

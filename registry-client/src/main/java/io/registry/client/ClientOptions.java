@@ -40,6 +40,7 @@ record ClientOptions(
         Path cacheDirectory,
         String appName,
         String clientIp,
+        Labels labels,
         @Nullable TlsFiles tls) {
 
     private static final Duration SHORTEST = Duration.ofMillis(100);

@@ -32,6 +32,11 @@ public final class ClientProperties {
     /** The prefix of nacos-client's TLS properties. */
     private static final String NACOS_TLS = "nacos.remote.client.rpc.tls.";
 
+    private static final String NACOS_LABELS = "nacos.app.conn.labels";
+
+    /** As in nacos-client, its value becomes a label of this very name. */
+    private static final String NACOS_GRAY_LABEL = "nacos.config.gray.label";
+
     private static final List<Property> PROPERTIES = List.of(
             new Property(List.of("serverAddr"), (client, entry) -> client.serverAddr(entry.value)),
             new Property(List.of("namespace"), (client, entry) -> client.namespace(entry.value)),
@@ -60,6 +65,11 @@ public final class ClientProperties {
             new Property(
                     List.of("registry.grpc-port-offset", "nacos.server.grpc.port.offset"),
                     (client, entry) -> client.grpcPortOffset(entry.integer())),
+            // No synonyms, since they add up.
+            new Property(List.of("registry.labels"), ClientProperties::labels),
+            new Property(List.of(NACOS_LABELS), ClientProperties::labels),
+            new Property(List.of(NACOS_GRAY_LABEL), (client, entry) -> client.label(entry.name, entry.value)),
+            new Property(List.of("registry.zone"), (client, entry) -> client.zone(entry.value)),
             new Property(List.of("registry.transport"), (client, entry) -> client.transport(entry.transport())),
             new Property(
                     List.of("registry.max-message-bytes"), (client, entry) -> client.maxMessageBytes(entry.integer())),
@@ -78,6 +88,8 @@ public final class ClientProperties {
 
     /** Properties that nacos-client users set as system properties. */
     private static final Set<String> SYSTEM_PROPERTIES = Set.of(
+            NACOS_LABELS,
+            NACOS_GRAY_LABEL,
             "nacos.server.grpc.port.offset",
             "nacos.remote.client.grpc.timeout",
             "nacos.remote.client.rpc.tls.enable",
@@ -232,6 +244,10 @@ public final class ClientProperties {
         if (entry.integer() >= 0 || !entry.name.equals("namingRequestTimeout")) {
             client.requestTimeout(entry.millis());
         }
+    }
+
+    private static void labels(RegistryClient client, Entry entry) {
+        Labels.parse(entry.name, entry.value).forEach(client::label);
     }
 
     /** Rejects trustAll, which would accept any server's certificate. */

@@ -3,6 +3,8 @@ package io.registry.client;
 import io.registry.api.ClientFigures;
 import io.registry.api.ClientStatus;
 import io.registry.api.ConfigService;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.model.Config;
 import io.registry.client.cache.ConfigVersion;
@@ -94,8 +96,25 @@ final class DefaultConfigService implements ConfigService {
             throw ClientOptions.invalid("md5", "blank", "that of the text to replace");
         }
         RequestValidator.configText(text, expected.type(), options.maxMessageBytes());
-        return calls.await(calls.start(() -> core.configWrites().exists(key)))
-                && publish(key, text, expected.type(), expected.md5());
+        ConfigWrites.Shown before = shown(key);
+        if (!before.exists()) {
+            return false;
+        }
+        if (publish(key, text, expected.type(), expected.md5())) {
+            return true;
+        }
+        // The expected text was shown all along, so it is not the plain one. A caller that tries again would never end.
+        if (before.exactOn() != null && before.md5().equals(expected.md5()) && before.equals(shown(key))) {
+            throw new RegistryException(
+                    ErrorCode.ILLEGAL_STATE,
+                    "cannot replace configuration " + key.group() + "/" + key.dataId()
+                            + ": this client reads a gray release (expected: a client that reads the plain text)");
+        }
+        return false;
+    }
+
+    private ConfigWrites.Shown shown(Entry key) {
+        return calls.await(calls.start(() -> core.configWrites().shown(key)));
     }
 
     private boolean publish(Entry key, String text, String type, String replaces) {

@@ -75,7 +75,7 @@ final class DefaultNamingService implements NamingService {
     }
 
     private CompletableFuture<Void> register(ServiceKey service, Instance instance, Duration max) {
-        Instance checked = RequestValidator.registrable(instance);
+        Instance checked = RequestValidator.registrable(options.labels().locate(instance));
         return checked.ephemeral()
                 ? calls.start(() -> core.proxy().register(this, service, checked), max)
                 : persistent(() -> core.proxy().registerPersistent(service, checked), max);
@@ -89,7 +89,8 @@ final class DefaultNamingService implements NamingService {
     @Override
     public void batchRegisterInstance(String serviceName, String groupName, List<Instance> instances) {
         ServiceKey service = service(serviceName, groupName);
-        List<Instance> checked = RequestValidator.batch(instances);
+        List<Instance> checked = RequestValidator.batch(
+                instances.stream().map(options.labels()::locate).toList());
         calls.await(calls.start(() -> core.proxy().registerBatch(this, service, checked)));
     }
 

@@ -43,6 +43,7 @@ public final class RegistryClient {
     private Path cacheDirectory = Path.of(System.getProperty("user.home", "."), "registry", "naming");
     private String appName = "unknown";
     private String clientIp = "";
+    private Labels labels = Labels.NONE;
     private boolean tls;
     private @Nullable Path tlsTrust;
     private @Nullable Path tlsCertificate;
@@ -189,10 +190,33 @@ public final class RegistryClient {
         return this;
     }
 
-    /** Sets the client address reported to the server, for display only; detected by default. */
+    /** Sets the client address that the server displays, and matches with gray releases; detected by default. */
     public RegistryClient clientIp(String value) {
         clientIp = value;
         return this;
+    }
+
+    /**
+     * Sets a label, by which a gray release of configuration can choose this client. There may be 27.
+     *
+     * @param name 1 to 128 letters, digits or {@code _-.}
+     * @param value the same; blank removes the label
+     * @throws io.registry.api.error.RegistryException with {@code INVALID_PARAMETER} if a rule is broken
+     */
+    public RegistryClient label(String name, String value) {
+        labels = labels.with(name, value);
+        return this;
+    }
+
+    /**
+     * Sets the zone, which is the {@link #label} {@code zone}. A service with the rule {@code nearby} shows the client the
+     * instances of this zone. Instances that the client registers get it as their metadata {@code zone}, unless they have
+     * that key. Without a zone, the server goes by addresses.
+     *
+     * @param name {@code *} to be in no zone, and to be shown all instances with their registered weights
+     */
+    public RegistryClient zone(String name) {
+        return label(Labels.ZONE, name);
     }
 
     /**
@@ -234,6 +258,7 @@ public final class RegistryClient {
                 cacheDirectory,
                 appName,
                 clientIp.isEmpty() ? LocalAddress.find() : clientIp,
+                labels,
                 tlsFiles());
     }
 

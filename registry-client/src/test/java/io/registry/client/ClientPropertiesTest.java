@@ -9,6 +9,7 @@ import io.registry.client.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class ClientPropertiesTest {
                         Path.of(System.getProperty("user.home"), "registry", "naming"),
                         "unknown",
                         "1.2.3.4",
+                        Labels.NONE,
                         null));
     }
 
@@ -116,6 +118,7 @@ class ClientPropertiesTest {
                         Path.of("cache"),
                         "shop",
                         "1.2.3.4",
+                        Labels.NONE,
                         null));
     }
 
@@ -128,6 +131,40 @@ class ClientPropertiesTest {
 
         assertThat(options.grpcPortOffset()).isEqualTo(7);
         assertThat(options.appName()).isEqualTo("client");
+    }
+
+    @Test
+    void labelsAddUpAndTheNearerSourceWins() {
+        Properties process =
+                properties("nacos.app.conn.labels", "a=process,b=process,c=process", "nacos.config.gray.label", "blue");
+        Properties given = properties(
+                "serverAddr", "h",
+                "nacos.app.conn.labels", " b = theirs , c=theirs,blank=,",
+                "registry.labels", "c=ours,zone=label",
+                "registry.zone", "east");
+
+        assertThat(ClientProperties.read(given, process).options().labels().values())
+                .isEqualTo(Map.of(
+                        "a", "process", "b", "theirs", "c", "ours", "zone", "east", "nacos.config.gray.label", "blue"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "registry.labels | canary | registry.labels: canary (expected: name=value",
+                "nacos.app.conn.labels | a=1,a=2 | each name once",
+                "registry.labels | a=b=c | label a: b=c (expected: 1 to 128 letters",
+                "registry.labels | a b=c | label: a b (expected: 1 to 128 letters",
+                "registry.labels | =c | label:  (expected: 1 to 128 letters",
+                "registry.labels | ClientIp=127.0.0.2 | none of [AppName, ClientIp",
+                "nacos.config.gray.label | a,b | label nacos.config.gray.label: a,b",
+                "registry.zone | east/1 | label zone: east/1"
+            })
+    void aMalformedLabelIsRejected(String name, String value, String message) {
+        assertThatThrownBy(() -> read("serverAddr", "h", name, value))
+                .isInstanceOf(RegistryException.class)
+                .hasMessageContaining(message);
     }
 
     @Test

@@ -67,6 +67,7 @@ class SlowHttpTest {
             new AskedLists(loop, "public"),
             "/nacos",
             "public",
+            "",
             counters);
 
     private static ServiceKey service(String name) {

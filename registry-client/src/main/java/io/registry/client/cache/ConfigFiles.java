@@ -62,10 +62,16 @@ public final class ConfigFiles {
     /** Counts the records of absence, from the first, which also prunes. Used on the I/O thread. */
     private long absences;
 
-    /** Keeps the files below {@code parent}, apart from those of other servers. */
-    public ConfigFiles(ClientRuntime runtime, Path parent, String endpoint, List<ServerAddress> servers) {
+    /**
+     * Keeps the files below {@code parent}, apart from those of other servers.
+     *
+     * @param labels keeps them apart from those of other clients too, which a gray release may not be meant for; or empty
+     */
+    public ConfigFiles(
+            ClientRuntime runtime, Path parent, String endpoint, List<ServerAddress> servers, String labels) {
         this.runtime = runtime;
-        this.directory = parent.resolve(ServiceFiles.registry(endpoint, servers));
+        String registry = ServiceFiles.registry(endpoint, servers);
+        this.directory = parent.resolve(labels.isEmpty() ? registry : registry + "+" + ServiceFiles.digest(labels));
     }
 
     /** Writes an entry's copy, or replaces it by a record of absence. */

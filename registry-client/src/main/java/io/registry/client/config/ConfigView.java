@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * than the text that the client has. Any other answer, absence included, waits until the server is trusted. It cannot be
  * ignored for good, since entries are also deleted and restored from backups.
  *
+ * <p>The end of a gray release takes a client back to an earlier text. This project's server then reports the time of that
+ * end, so the text counts as later. Nacos reports the text's own time, and its answer waits.
+ *
  * <p>The client's own write hides the servers' answers from readers until these must include it. Listeners get only the
  * servers' answers, because the place of the write among them is unknown.
  *
@@ -25,8 +28,7 @@ final class ConfigView {
     private record Write(ConfigVersion version, GrpcConnection connection, long atMillis) {
 
         boolean mayLag(long nowMillis) {
-            // Only this project's server has that ability, and it applies a write before it acknowledges it.
-            return !connection.can(AwaitSubscribersRequest.ABILITY) && nowMillis - atMillis < WRITE_LAG_MILLIS;
+            return !appliesAtOnce(connection) && nowMillis - atMillis < WRITE_LAG_MILLIS;
         }
     }
 
@@ -41,6 +43,11 @@ final class ConfigView {
     private boolean askedAfterWrite;
 
     private long askedMillis;
+
+    /** Only this project's server has that ability, and it applies a write before it answers it. */
+    static boolean appliesAtOnce(GrpcConnection connection) {
+        return connection.can(AwaitSubscribersRequest.ABILITY);
+    }
 
     /** Returns the state for listeners; null if it is unknown. */
     @Nullable

@@ -2,6 +2,7 @@ package io.registry.client.config;
 
 import io.registry.api.model.Config;
 import io.registry.client.cache.ConfigVersion;
+import io.registry.client.grpc.GrpcConnection;
 import io.registry.client.redo.Failures;
 import io.registry.client.redo.SingleRequests;
 import io.registry.proto.codec.ConfigAnswers;
@@ -12,6 +13,7 @@ import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ServerAnswer;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes and removes entries. Each write is sent once.
@@ -25,6 +27,18 @@ public final class ConfigWrites {
 
     /** An expected MD5 that no text has, so that the write can only create the entry. */
     public static final String ABSENT = "0";
+
+    /**
+     * What a server shows of an entry.
+     *
+     * @param md5 empty if the entry is being modified
+     * @param exactOn the connection, if its server shows each write that it has judged; else null
+     */
+    public record Shown(
+            boolean exists,
+            String md5,
+            long modifiedMillis,
+            @Nullable GrpcConnection exactOn) {}
 
     private final SingleRequests requests;
     private final ConfigEntries entries;
@@ -55,23 +69,21 @@ public final class ConfigWrites {
         });
     }
 
-    /** Asks a server whether an entry exists, unless it may not show the client's own write yet. No copy answers. */
-    public CompletableFuture<Boolean> exists(Entry key) {
+    /** Asks a server about an entry, unless it may not show the client's own write yet. No copy answers. */
+    public CompletableFuture<Shown> shown(Entry key) {
         ConfigVersion own = entries.unserved(key);
         if (own != null) {
-            return CompletableFuture.completedFuture(own.config() != null);
+            return CompletableFuture.completedFuture(new Shown(own.config() != null, own.md5(), 0, null));
         }
         ConfigRequest request = new ConfigRequest.Query(key, "");
         return requests.send(request, request, response -> {
             try {
                 ServerAnswer.Config answer = ServerDecoder.config(response.envelope());
-                if (answer.isAbsent()) {
-                    return false;
-                }
-                if (!answer.isBeingModified()) {
+                if (!answer.isAbsent() && !answer.isBeingModified()) {
                     response.check();
                 }
-                return true;
+                GrpcConnection exactOn = ConfigView.appliesAtOnce(response.connection()) ? response.connection() : null;
+                return new Shown(!answer.isAbsent(), answer.md5(), answer.modifiedMillis(), exactOn);
             } catch (MalformedBodyException e) {
                 throw Failures.malformed(e);
             }

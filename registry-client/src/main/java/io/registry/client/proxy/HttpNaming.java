@@ -48,12 +48,15 @@ final class HttpNaming {
     private final TokenSource tokens;
     private final String contextPath;
     private final String namespace;
+    /** Empty if the client has none. */
+    private final String zone;
 
-    HttpNaming(HttpCaller http, TokenSource tokens, String contextPath, String namespace) {
+    HttpNaming(HttpCaller http, TokenSource tokens, String contextPath, String namespace, String zone) {
         this.http = http;
         this.tokens = tokens;
         this.contextPath = contextPath;
         this.namespace = namespace;
+        this.zone = zone;
     }
 
     HttpCaller http() {
@@ -92,6 +95,9 @@ final class HttpNaming {
         query.put("groupName", service.group());
         query.put("clusters", "");
         query.put("healthyOnly", "false");
+        if (!zone.isEmpty()) {
+            query.put("zone", zone);
+        }
         return call(turn, "GET", INSTANCE + "/list", query, null, answer -> {
             try {
                 return ServerDecoder.httpService(answer.body(), known);

@@ -100,9 +100,10 @@ public final class NamingHttpClientProxy implements NamingClientProxy {
             AskedLists queryCache,
             String contextPath,
             String namespace,
+            String zone,
             ClientCounters counters) {
         this.loop = loop;
-        this.http = new HttpNaming(caller, tokens, contextPath, namespace);
+        this.http = new HttpNaming(caller, tokens, contextPath, namespace, zone);
         this.cache = cache;
         this.queryCache = queryCache;
         this.counters = counters;
