@@ -23,6 +23,10 @@
       <artifactId>grpc-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.registry</groupId>
       <artifactId>registry-junit</artifactId>
       <scope>test</scope>

@@ -44,9 +44,6 @@ final class NoInstancesBalancer extends LoadBalancer {
 
     private static final class Provider extends LoadBalancerProvider {
 
-        /** What gRPC recommends for a policy without rivals. */
-        private static final int PRIORITY = 5;
-
         @Override
         public boolean isAvailable() {
             return true;
@@ -54,7 +51,7 @@ final class NoInstancesBalancer extends LoadBalancer {
 
         @Override
         public int getPriority() {
-            return PRIORITY;
+            return WeightedBalancerProvider.PRIORITY;
         }
 
         @Override

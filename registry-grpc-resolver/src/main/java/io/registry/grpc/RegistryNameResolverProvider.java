@@ -20,15 +20,18 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * NameResolverRegistry.getDefaultRegistry().register(new RegistryNameResolverProvider(naming));
  * ManagedChannel channel = Grpc.newChannelBuilder("registry:///orders", credentials)
- *         .defaultLoadBalancingPolicy("round_robin")
+ *         .defaultLoadBalancingPolicy("registry_weighted")
  *         .build();
  * }</pre>
  *
  * <p><b>Targets</b>: {@code registry:///service}, with {@code ?group=} and {@code clusters=} (names with commas between).
- * A target that names a server, {@code registry://10.0.0.1:8848/orders}, and further ones with {@code servers=} and a
- * namespace with {@code namespace=}, needs no {@link NamingService}: the channel makes one of its own and closes it. gRPC finds this provider for such targets by itself.
+ * A target that names a server, {@code registry://10.0.0.1:8848/orders}, needs no {@link NamingService}: the channel
+ * makes one of its own and closes it. It also takes further {@code servers=}, a {@code namespace=} and a {@code zone=}.
+ * gRPC finds this provider for such targets by itself.
  * Characters that have a meaning in addresses are written as {@code %XX}. Others are refused with an {@code
  * IllegalArgumentException} when the channel is built.
+ *
+ * <p><b>Weights</b> count with the policy of {@link WeightedBalancerProvider}. gRPC's own policies ignore them.
  *
  * <p><b>Ports</b>: the one of the instance, or the one that its metadata give as {@value #PORT}. An instance with a
  * malformed one is left out.
@@ -100,8 +103,10 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     private NamingSource source(URI uri, Target target) {
         if (!target.servers().isEmpty()) {
             try {
-                RegistryClient builder =
-                        RegistryClient.builder().serverAddr(target.servers()).namespace(target.namespace());
+                RegistryClient builder = RegistryClient.builder()
+                        .serverAddr(target.servers())
+                        .namespace(target.namespace())
+                        .zone(target.zone());
                 return NamingSource.own(builder);
             } catch (RegistryException e) {
                 throw new IllegalArgumentException("target " + uri + ": " + e.getMessage(), e);

@@ -14,20 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed channel target: {@code registry:///service?group=G&clusters=a,b}, or {@code
- * registry://host:port/service?servers=host:port&namespace=N} with the same parameters.
+ * registry://host:port/service?servers=host:port&namespace=N&zone=Z} with the same parameters.
  *
  * @param servers the registry's addresses; empty to use the application's client
  * @param service the name without the group
  * @param clusters empty for all
  * @param namespace empty for the default, or for that of the application's client
+ * @param zone empty for none, or for that of the application's client
  */
-record Target(String servers, String service, String group, List<String> clusters, String namespace) {
+record Target(String servers, String service, String group, List<String> clusters, String namespace, String zone) {
 
     static final String SCHEME = "registry";
 
     private static final String FORM =
-            "registry:///service or registry://host:port/service, with ?group=, clusters=, servers= and namespace=";
-    private static final Set<String> PARAMETERS = Set.of("group", "clusters", "servers", "namespace");
+            "registry:///service or registry://host:port/service, with ?group=, clusters=, servers=, namespace= and zone=";
+    private static final Set<String> PARAMETERS = Set.of("group", "clusters", "servers", "namespace", "zone");
 
     /** Parses a target; throws {@link IllegalArgumentException} if it is malformed. */
     static Target parse(URI uri) {
@@ -58,11 +59,18 @@ record Target(String servers, String service, String group, List<String> cluster
         String servers = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
         String further = parameters.getOrDefault("servers", "");
         String namespace = parameters.getOrDefault("namespace", "");
-        if (servers.isEmpty() && !(further + namespace).isEmpty()) {
-            throw invalid(uri, "servers and namespace only behind a server: the application's client has its own");
+        String zone = parameters.getOrDefault("zone", "");
+        if (servers.isEmpty() && !(further + namespace + zone).isEmpty()) {
+            throw invalid(
+                    uri, "servers, namespace and zone only behind a server: the application's client has its own");
         }
         return new Target(
-                further.isEmpty() ? servers : servers + "," + further, name, group, List.copyOf(clusters), namespace);
+                further.isEmpty() ? servers : servers + "," + further,
+                name,
+                group,
+                List.copyOf(clusters),
+                namespace,
+                zone);
     }
 
     /** Returns {@code group@@name} and any cluster filter, for messages. */

@@ -9,6 +9,7 @@ import io.registry.api.NamingService;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -54,6 +55,15 @@ final class Channels implements AfterEachCallback {
         } catch (StatusRuntimeException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    /** Returns the percentage of 200 calls that a server answers. */
+    static double share(ManagedChannel channel, String name) {
+        return Stream.generate(() -> Greeter.call(channel, CallOptions.DEFAULT))
+                        .limit(200)
+                        .filter(name::equals)
+                        .count()
+                / 2.0;
     }
 
     static void awaitAnswer(ManagedChannel channel, String name) {

@@ -1,5 +1,6 @@
 package io.registry.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -9,6 +10,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.ByteArrayInputStream;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A server of gRPC that answers every call with its name. */
 final class Greeter implements AutoCloseable {
@@ -33,9 +36,11 @@ final class Greeter implements AutoCloseable {
             .build();
 
     private final Server server;
+    private final AtomicInteger connections;
 
-    private Greeter(Server server) {
+    private Greeter(Server server, AtomicInteger connections) {
         this.server = server;
+        this.connections = connections;
     }
 
     static Greeter start(String name) {
@@ -54,13 +59,23 @@ final class Greeter implements AutoCloseable {
                 }
             };
         };
+        AtomicInteger connections = new AtomicInteger();
         try {
-            return new Greeter(NettyServerBuilder.forAddress(new InetSocketAddress(ip, port))
-                    .addService(ServerServiceDefinition.builder("greeter")
-                            .addMethod(METHOD, handler)
-                            .build())
-                    .build()
-                    .start());
+            return new Greeter(
+                    NettyServerBuilder.forAddress(new InetSocketAddress(ip, port))
+                            .addTransportFilter(new ServerTransportFilter() {
+                                @Override
+                                public Attributes transportReady(Attributes transport) {
+                                    connections.incrementAndGet();
+                                    return transport;
+                                }
+                            })
+                            .addService(ServerServiceDefinition.builder("greeter")
+                                    .addMethod(METHOD, handler)
+                                    .build())
+                            .build()
+                            .start(),
+                    connections);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -99,6 +114,11 @@ final class Greeter implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns how many connections it has ever accepted. */
+    int connections() {
+        return connections.get();
     }
 
     int port() {

@@ -32,7 +32,7 @@ class LastInstanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"round_robin", "pick_first"})
+    @ValueSource(strings = {"round_robin", "pick_first", "registry_weighted"})
     void callsFailUntilAnInstanceReturns(String policy) {
         ManagedChannel channel = channels.open(policy);
         for (int round = 0; round < 2; round++) {

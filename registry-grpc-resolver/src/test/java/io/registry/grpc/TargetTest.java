@@ -18,17 +18,17 @@ class TargetTest {
     @Test
     void aTargetNamesServiceGroupAndClusters() {
         assertThat(Target.parse(URI.create("registry:///orders?group=G&clusters=a,b")))
-                .isEqualTo(new Target("", "orders", "G", List.of("a", "b"), ""));
+                .isEqualTo(new Target("", "orders", "G", List.of("a", "b"), "", ""));
         assertThat(Target.parse(URI.create("registry:///G@@orders")))
-                .isEqualTo(new Target("", "orders", "G", List.of(), ""));
+                .isEqualTo(new Target("", "orders", "G", List.of(), "", ""));
         assertThat(Target.parse(URI.create("registry:///orders")))
-                .isEqualTo(new Target("", "orders", "DEFAULT_GROUP", List.of(), ""));
+                .isEqualTo(new Target("", "orders", "DEFAULT_GROUP", List.of(), "", ""));
     }
 
     @Test
     void aTargetMayNameServersAndTheirNamespace() {
         assertThat(Target.parse(URI.create("registry://a:8848/orders?namespace=n&servers=b:8848,c:8848")))
-                .isEqualTo(new Target("a:8848,b:8848,c:8848", "orders", "DEFAULT_GROUP", List.of(), "n"));
+                .isEqualTo(new Target("a:8848,b:8848,c:8848", "orders", "DEFAULT_GROUP", List.of(), "n", ""));
     }
 
     @Test
@@ -42,7 +42,9 @@ class TargetTest {
         "registry:orders, a path of one name",
         "registry:///, a path of one name",
         "registry:///G/orders, a path of one name",
-        "registry:///orders?zone=a, no parameter zone=a",
+        "registry:///orders?rack=a, no parameter rack=a",
+        "registry:///orders?zone=a, only behind a server",
+        "registry://127.0.0.1:1/orders?zone=a%20b, label zone: a b",
         "registry:///orders?group, no parameter group",
         "registry:///orders?group=A&group=B, each parameter once",
         "registry:///A@@orders?group=B, its group once",
