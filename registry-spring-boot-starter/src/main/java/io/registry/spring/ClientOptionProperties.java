@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import io.registry.client.Transport;
 import java.time.Duration;
+import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -18,6 +19,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout How long a request waits for its response, at least 100 ms.
  * @param redoInterval Interval between retries of registrations and subscriptions, at least 100 ms.
  * @param pushEmptyProtection Whether to keep the previous list of a service if a new one has no usable instance.
+ * @param zone Zone of this application, as a consumer and as a provider. If empty, spring.cloud.loadbalancer.zone.
+ * @param labels Labels by which a gray release of configuration can choose this application.
  * @param cache Disk cache.
  * @param tls TLS.
  */
@@ -32,6 +35,8 @@ record ClientOptionProperties(
         @DefaultValue("3s") Duration requestTimeout,
         @DefaultValue("3s") Duration redoInterval,
         @DefaultValue("false") boolean pushEmptyProtection,
+        @DefaultValue("") String zone,
+        @DefaultValue Map<String, String> labels,
         @DefaultValue Cache cache,
         @DefaultValue Tls tls) {
 

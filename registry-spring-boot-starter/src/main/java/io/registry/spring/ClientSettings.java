@@ -1,9 +1,11 @@
 package io.registry.spring;
 
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.text.Hosts;
 import io.registry.api.text.TypedText;
 import io.registry.client.ClientProperties;
+import io.registry.client.RegistryClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +38,11 @@ final class ClientSettings {
     /** The prefix of the client's own names, which it checks itself. */
     private static final String OWN = "registry.";
 
+    private static final String LABELS = OWN + "labels";
+    private static final String ZONE = OWN + "zone";
+    private static final String CLOUD_ZONE = "spring.cloud.loadbalancer.zone";
+    private static final Pattern ZONE_LABEL = Pattern.compile("(?:^|,)\\s*zone\\s*=\\s*([^,\\s]+)");
+
     private static final Pattern ENDPOINT = Pattern.compile("(.+?)(?::(\\d{1,5}))?");
     private static final int PORT_MAX = 65_535;
     private static final Duration DURATION_MIN = Duration.ofMillis(100);
@@ -64,6 +71,7 @@ final class ClientSettings {
         typed("cache.directory", "registry.cache-directory", options.cache().directory());
         typed("cache.load-at-start", "namingLoadCacheAtStart", options.cache().loadAtStart());
         tls(options.tls());
+        labels(options);
     }
 
     /** Reads the settings before there are beans. Returns nothing if the client is disabled. */
@@ -91,6 +99,18 @@ final class ClientSettings {
 
     String namespace() {
         return value("namespace").isEmpty() ? ServiceKey.DEFAULT_NAMESPACE : value("namespace");
+    }
+
+    /** Adds the zone to an instance's metadata, as the client will. The zone {@code *} is only for consumers. */
+    void locate(Map<String, String> metadata) {
+        if (!zone().isEmpty() && !zone().equals("*")) {
+            metadata.putIfAbsent("zone", zone());
+        }
+    }
+
+    private String zone() {
+        Matcher label = ZONE_LABEL.matcher(value(LABELS) + "," + value("nacos.app.conn.labels"));
+        return value(ZONE).isEmpty() && label.find() ? label.group(1) : value(ZONE);
     }
 
     private void raw(String key, String value) {
@@ -199,6 +219,25 @@ final class ClientSettings {
         }
         if (isSet("tls.key") && value("registry.tls-certificate").isEmpty()) {
             throw invalid(PREFIX + "tls.certificate", "nothing", "the certificate of " + PREFIX + "tls.key");
+        }
+    }
+
+    private void labels(ClientOptionProperties options) {
+        new TreeMap<>(options.labels()).forEach((name, value) -> {
+            // Checked before they are joined, where a comma would make another label.
+            RegistryClient.builder().label(name, value);
+            merged.merge(LABELS, name + "=" + value, (earlier, label) -> earlier + "," + label);
+        });
+        typed("zone", ZONE, options.zone());
+        String fallback = binder.bind(CLOUD_ZONE, String.class).orElse("").strip();
+        if (zone().isEmpty() && !fallback.isEmpty()) {
+            try {
+                RegistryClient.builder().zone(fallback);
+                merged.put(ZONE, fallback);
+            } catch (RegistryException e) {
+                // Spring Cloud takes any text, and the application may have set it only for that.
+                log.warn("not sending {} to the registry: {}", CLOUD_ZONE, e.getMessage());
+            }
         }
     }
 

@@ -95,6 +95,7 @@ final class DiscoveredInstances {
                 service,
                 instance.ip(),
                 instance.port(),
+                instance.weight(),
                 metadata,
                 () -> modified.add(service));
     }

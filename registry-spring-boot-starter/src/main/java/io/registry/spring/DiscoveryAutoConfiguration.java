@@ -11,6 +11,7 @@ import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -64,6 +65,12 @@ public class DiscoveryAutoConfiguration {
             NamingService naming, RegistryClientProperties settings, ObjectProvider<Registration> own) {
         return new RegistryServiceRegistry(naming, settings.group(), own.getIfAvailable());
     }
+
+    /** For applications with Spring Cloud LoadBalancer. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LoadBalancerClients.class)
+    @LoadBalancerClients(defaultConfiguration = BalancerReplacement.class)
+    static class Balancing {}
 
     /** For applications whose threads block. */
     @Configuration(proxyBeanMethods = false)

@@ -6,12 +6,25 @@ import java.util.Map;
 /** A discovered instance, which announces each write to itself or to its metadata before making it. */
 final class ObservedInstance extends KnownInstance {
 
+    private final double weight;
     private final Runnable beforeWrite;
 
     ObservedInstance(
-            String id, String service, String ip, int port, Map<String, String> metadata, Runnable beforeWrite) {
+            String id,
+            String service,
+            String ip,
+            int port,
+            double weight,
+            Map<String, String> metadata,
+            Runnable beforeWrite) {
         super(id, service, ip, port, new ObservedMetadata(metadata, beforeWrite));
+        this.weight = weight;
         this.beforeWrite = beforeWrite;
+    }
+
+    /** Returns the weight in the registry's list, which is above 0. */
+    double weight() {
+        return weight;
     }
 
     @Override

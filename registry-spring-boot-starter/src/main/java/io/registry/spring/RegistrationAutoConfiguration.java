@@ -34,7 +34,11 @@ public class RegistrationAutoConfiguration {
                 naming,
                 settings,
                 new WebServers(environment),
-                metadata -> customizers.orderedStream().forEach(each -> each.customize(metadata)),
+                metadata -> {
+                    // Here too, so that the beans show what is registered.
+                    clientSettings.locate(metadata);
+                    customizers.orderedStream().forEach(each -> each.customize(metadata));
+                },
                 settings.service().isBlank()
                         ? environment.getProperty("spring.application.name", "")
                         : settings.service(),

@@ -65,6 +65,7 @@ class AheadOfTimeIT {
                             naming.selectOneHealthyInstance("built").port());
                     assertThat(output()).contains("AOT-processed");
                     assertThat(Applications.get(port, "/word")).isEqualTo("200 hello");
+                    WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
 
                     editor.publishConfig("built.yaml", "", "greeting.word: welcome", "yaml");
                     await("refreshed", () -> Applications.get(port, "/word").equals("200 welcome"));
@@ -90,6 +91,7 @@ class AheadOfTimeIT {
                     "example",
                     "built",
                     imports,
+                    "--spring.cloud.loadbalancer.eager-load.clients=" + WeighedService.NAME,
                     "--registry.client.server-addr=" + nobody.address()));
         }
         List<String> compile = new ArrayList<>(List.of("javac", "-proc:none", "-cp", classPath, "-d", classes));

@@ -4,12 +4,14 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Import;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** The application of {@link AheadOfTimeIT}. Spring finds no generated code for a nested main class. */
 @RestController
 @EnableAutoConfiguration
+@Import(WeighedService.class)
 @EnableConfigurationProperties(BuiltApplication.Greeting.class)
 class BuiltApplication {
 

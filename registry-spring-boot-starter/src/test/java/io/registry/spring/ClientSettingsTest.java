@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,39 @@ class ClientSettingsTest {
             """)
     void aContradictionOrAMalformedValueFailsTheStart(String settings, String message) {
         assertThatThrownBy(() -> properties(settings)).hasStackTraceContaining("registry.client." + message);
+    }
+
+    @Test
+    void labelsAreJoinedAndAValueCannotAddAnother() {
+        assertThat(properties("labels.track=canary labels.Build_no.major=7 properties.registry.labels=a=b"))
+                .containsEntry("registry.labels", "a=b,Build_no.major=7,track=canary");
+        assertThat(properties(contexts.start(Contexts.with(new StubClient())
+                        .andThen(environment(Map.of("REGISTRY_CLIENT_LABELS_TRACK", "Canary"))))))
+                .containsEntry("registry.labels", "track=Canary");
+        assertThatThrownBy(() -> properties("labels.track=a,b=c")).hasStackTraceContaining("label track: a,b=c");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            east | registry.client.zone= | east
+            east | registry.client.zone=west | west
+            east | registry.client.labels.zone=west | west
+            east | registry.client.properties.nacos.app.conn.labels=a=b,zone=west | west
+            east | registry.client.labels.timezone=utc | east
+            east | registry.client.zone=* |
+            far east | registry.client.zone= |
+            """)
+    void theZoneOfSpringCloudIsTheDefault(String cloud, String setting, @Nullable String zone) {
+        ConfigurableApplicationContext context = contexts.start(
+                new StubClient(),
+                "spring.cloud.loadbalancer.zone=" + cloud,
+                setting,
+                "registry.registration.ip=127.0.0.1",
+                "registry.registration.port=7001");
+
+        assertThat(context.getBean(OwnInstance.class).getMetadata())
+                .isEqualTo(zone == null ? Map.of() : Map.of("zone", zone));
+        assertThat(logs.with("not sending spring.cloud.loadbalancer.zone")).hasSize(cloud.equals("east") ? 0 : 1);
     }
 
     @Test

@@ -46,7 +46,8 @@ class SpringBoot3IT {
         private Main() {}
 
         public static void main(String[] arguments) {
-            SpringApplication.run(new Class<?>[] {Applications.Application.class, Words.class}, arguments);
+            SpringApplication.run(
+                    new Class<?>[] {Applications.Application.class, Words.class, WeighedService.class}, arguments);
         }
     }
 
@@ -162,6 +163,7 @@ class SpringBoot3IT {
             assertThat(Applications.get(actuator, "/actuator/env/word")).contains("grüß");
             String port = Integer.toString(found.port());
             assertThat(Applications.get(port, "/words")).isEqualTo("200 old none");
+            WeighedService.Check.assertOnlyTheHeavyInstanceIsChosen(naming, port);
             String secret = new EncryptorFactory().create("key").encrypt("new");
             editor.publishConfig("nested.properties", "", "scoped.text={cipher}" + secret, "properties");
             editor.publishConfig(
