@@ -35,6 +35,7 @@ class ManualIT {
                 "README.zh.md",
                 "docs/reference/http.md",
                 "docs/configuration.md",
+                "docs/gray-releases.md",
                 "docs/nacos-clients.md",
                 "docs/spring-boot.md",
                 "docs/operations.md",

@@ -24,6 +24,7 @@ export default {
   'problem.mirror-link': 'Mirror cut off',
   'problem.mirror-differs': 'Mirror differs',
   'problem.dns-clash': 'DNS names clash',
+  'problem.gray-release': 'Old gray release',
   'problem.switched-off': 'Function switched off',
   'problem.refused': 'Denied calls',
   'problem.own-mistakes': 'Internal errors',
@@ -143,6 +144,9 @@ export default {
   'advice.dns-clash': 'Rename all but one. DNS names ignore case and punctuation.',
   'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',
   'advice.status-set': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.gray-release-old':
+    'The gray release {grayName} of {dataId} in {groupName} began {days} days ago. Its clients do not get edits of the entry.',
+  'advice.gray-release-old': 'Open the entry, and promote or stop the release.',
   'text.pushes-off': 'An operator has switched off pushes: consumers receive changes late.',
   'advice.pushes-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
   'text.checks-off': 'An operator has switched off health checks: dead instances stay healthy.',

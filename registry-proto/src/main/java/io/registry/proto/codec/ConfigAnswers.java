@@ -4,7 +4,10 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.json.Utf8Json;
 import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.ConfigRequest.Entry;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes responses to configuration requests. Some clients require every field written here. */
 public final class ConfigAnswers {
@@ -18,13 +21,28 @@ public final class ConfigAnswers {
 
     public static OutboundEnvelope query(
             String text, String md5, String type, String encryptedDataKey, long changedMillis) {
+        return query(text, md5, type, encryptedDataKey, changedMillis, false, null);
+    }
+
+    /** The same for the text of a beta or of a tag. Go's client fails at any {@code tag}, so a null one is left out. */
+    public static OutboundEnvelope query(
+            String text,
+            String md5,
+            String type,
+            String encryptedDataKey,
+            long changedMillis,
+            boolean beta,
+            @Nullable String tag) {
         Utf8Json json = Bodies.success(text.length() + 256)
                 .field("content", text)
                 .field("encryptedDataKey", encryptedDataKey)
                 .field("contentType", type)
                 .field("md5", md5)
                 .field("lastModified", changedMillis)
-                .field("beta", false);
+                .field("beta", beta);
+        if (tag != null) {
+            json.field("tag", URLEncoder.encode(tag, StandardCharsets.UTF_8));
+        }
         return OutboundEnvelope.answer("ConfigQueryResponse", Bodies.endAnswer(json, true));
     }
 

@@ -24,6 +24,7 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.service.EmptyServiceSweep;
 import io.registry.server.core.service.OverrideWatch;
+import io.registry.server.diagnostics.GrayProblems;
 import io.registry.server.diagnostics.ListProblems;
 import io.registry.server.diagnostics.LossProblems;
 import io.registry.server.diagnostics.MemberProblems;
@@ -312,6 +313,7 @@ final class ReplicatedState {
         problems.add(new MemberProblems(core.distro()::status, raft.membership(), local.clock()));
         problems.add(new StrangerProblems(raft::strangers));
         problems.add(new LossProblems(local.protection()));
+        problems.add(new GrayProblems(local.store(), local.clock()::wallMillis));
         problems.addBlocking(found -> {
             String cause = raft.writeProblem();
             if (cause != null) {

@@ -1,13 +1,20 @@
 package io.registry.server.console;
 
 import io.registry.server.auth.Resource;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.Core;
 import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
+import io.registry.server.http.GrayParams;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -22,20 +29,86 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v3/admin/cs/config/listeners}: who listens to an entry on any member, and whether each has its newest text. */
 final class ListenerRoutes {
     private static final int SCANNED_MAX = 100_000;
 
-    private record Row(String ip, String application, String protocol, String member, String md5, boolean current) {}
+    /** The most characters of labels in a row. */
+    private static final int LABEL_CHARS_MAX = 1_024;
 
-    private record Query(String namespace, String group, String dataId, String md5, ListQuery listing) {}
+    /**
+     * A listener. An older member sends none of the last three components.
+     *
+     * @param clientIp the address that the client declares, which the rules of gray releases compare; like labels, only on request
+     * @param grayName the release whose text is due to it; left out for the plain text
+     */
+    private record Row(
+            String ip,
+            String application,
+            String protocol,
+            String member,
+            String md5,
+            boolean current,
+            @Nullable String clientIp,
+            @Nullable String grayName,
+            @Nullable Map<String, String> labels) {
 
-    private record Part(int total, int behind, List<Row> first) {}
+        Row with(GrayClient claims) {
+            return new Row(
+                    ip,
+                    application,
+                    protocol,
+                    member,
+                    md5,
+                    current,
+                    UntrustedText.sanitize(claims.address()),
+                    grayName,
+                    shownLabels(claims));
+        }
+    }
 
-    /** {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. */
-    private record Listeners(String md5, String entryId, int behind, Page<Row> listeners) {}
+    /** With a kind and an expression, the rule of {@code grayName} is only planned. */
+    private record Query(
+            String namespace,
+            String group,
+            String dataId,
+            String md5,
+            ListQuery listing,
+            @Nullable String grayName,
+            GrayRule.@Nullable Kind kind,
+            @Nullable String expression,
+            @Nullable Boolean claims) {}
+
+    /** The listeners to which one text is due, whatever release is asked for. {@code grayName} is empty for the plain text. */
+    private record Share(String grayName, int total, int behind) {
+        Share plus(Share other) {
+            return new Share(grayName, total + other.total, behind + other.behind);
+        }
+    }
+
+    private record Part(
+            int total,
+            int behind,
+            List<Row> first,
+            @Nullable List<Share> shares) {}
+
+    /**
+     * {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. {@code shares} is
+     * left out unless the entry has a gray release or one is planned.
+     */
+    private record Listeners(
+            String md5,
+            String entryId,
+            int behind,
+            Page<Row> listeners,
+            @Nullable List<Share> shares) {}
 
     private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
             .thenComparing(Row::application)
@@ -57,6 +130,10 @@ final class ListenerRoutes {
     private static final Param.Given<String> DATA_ID =
             Param.text("dataId", "The name of the entry.").required();
 
+    private static final Param.Given<Boolean> CLAIMS = Param.bool(
+                    "claims", "If true, rows have the clientIp and the labels that the rules of gray releases compare.")
+            .orElse(false);
+
     private final Core core;
     private final Function<Query, ClusterCalls.Results<Part>> parts;
 
@@ -76,29 +153,87 @@ final class ListenerRoutes {
     private Part local(Query query, ConfigListeners.Polls polls, String member) {
         int depth = query.listing().depth();
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
-        List<Row> rows =
+        ConfigTexts texts = texts(key, query);
+        List<Map.Entry<Row, GrayClient>> found =
                 HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
-                        .filter(each -> query.listing().search().match(each.address(), each.application()))
-                        .map(each -> new Row(
-                                each.address(),
-                                Consumers.truncate(each.application()),
-                                each.protocol().label(),
-                                member,
-                                each.md5(),
-                                each.md5().equals(query.md5())))
-                        .sorted(query.listing().order(COLUMNS, BEHIND_FIRST))
+                        .filter(each -> query.listing()
+                                .search()
+                                .match(
+                                        each.address(),
+                                        each.application(),
+                                        each.claims().address()))
+                        .map(each -> Map.entry(row(each, texts, query.md5(), member), each.claims()))
                         .toList();
+        List<Map.Entry<Row, GrayClient>> rows = found.stream()
+                .filter(each -> query.grayName() == null
+                        || query.grayName().equals(each.getKey().grayName()))
+                .sorted(Map.Entry.comparingByKey(query.listing().order(COLUMNS, BEHIND_FIRST)))
+                .toList();
         return new Part(
                 rows.size(),
-                (int) rows.stream().filter(row -> !row.current()).count(),
-                rows.stream().limit(depth).toList());
+                (int) rows.stream().filter(each -> !each.getKey().current()).count(),
+                rows.stream()
+                        .limit(depth)
+                        .map(each -> Boolean.TRUE.equals(query.claims())
+                                ? each.getKey().with(each.getValue())
+                                : each.getKey())
+                        .toList(),
+                shares(found.stream()
+                        .map(Map.Entry::getKey)
+                        .map(row ->
+                                new Share(Objects.requireNonNullElse(row.grayName(), ""), 1, row.current() ? 0 : 1))));
+    }
+
+    private ConfigTexts texts(ConfigKey key, Query query) {
+        ConfigTexts texts = core.local().store().state().texts(key);
+        return query.grayName() == null || query.kind() == null || query.expression() == null
+                ? texts
+                : texts.planning(GrayRules.of(query.grayName(), query.kind(), query.expression()));
+    }
+
+    /** {@code plainMd5} is that of the member that asks. */
+    private static Row row(ConfigListenerView listener, ConfigTexts texts, String plainMd5, String member) {
+        ConfigTexts.Served served = texts.pick(listener.claims());
+        GrayRule rule = served == null ? null : served.rule();
+        return new Row(
+                listener.address(),
+                Consumers.truncate(listener.application()),
+                listener.protocol().label(),
+                member,
+                listener.md5(),
+                listener.md5()
+                        .equals(
+                                served == null || rule == null
+                                        ? plainMd5
+                                        : served.entry().md5()),
+                null,
+                rule == null ? null : rule.name(),
+                null);
+    }
+
+    private static Map<String, String> shownLabels(GrayClient claims) {
+        Map<String, String> shown = new TreeMap<>();
+        int chars = 0;
+        for (Map.Entry<String, String> label : claims.labels().entrySet()) {
+            chars += label.getKey().length() + label.getValue().length();
+            if (chars <= LABEL_CHARS_MAX) {
+                shown.put(UntrustedText.sanitize(label.getKey()), UntrustedText.sanitize(label.getValue()));
+            }
+        }
+        return shown;
+    }
+
+    private static List<Share> shares(Stream<Share> parts) {
+        return List.copyOf(parts.collect(Collectors.toMap(Share::grayName, share -> share, Share::plus, TreeMap::new))
+                .values());
     }
 
     private Operation listenersOperation(Routes routes) {
         return Operation.of(
-                        "Lists the listeners of an entry, up to row 2,000, and whether each has its newest text.",
+                        "Lists the listeners of an entry, up to row 2,000, and whether each has the newest text that is due to it."
+                                + " With grayName, only those that get that gray release; with a rule too, those that would get it.",
                         routes.limitedAcrossMembers(this::listeners))
-                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, LISTING)
+                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, GrayParams.RULE, CLAIMS, LISTING)
                 .returns(Listeners.class);
     }
 
@@ -107,10 +242,20 @@ final class ListenerRoutes {
         ConfigKey key = ConfigNames.key(params.get(ServiceNames.NAMESPACE), params.get(GROUP), params.get(DATA_ID));
         ListQuery listing = params.get(LISTING);
         Comparator<Row> order = listing.order(COLUMNS, BEHIND_FIRST);
-        ConfigEntry entry = core.local().store().state().configuration().get(key);
+        GrayRule planned = params.get(GrayParams.RULE).orElse(null);
+        ConfigTexts texts = core.local().store().state().texts(key);
+        ConfigEntry entry = texts.plain();
         String md5 = entry == null ? "" : entry.md5();
-        ClusterCalls.Results<Part> results =
-                parts.apply(new Query(key.namespace(), key.group(), key.dataId(), md5, listing.head()));
+        ClusterCalls.Results<Part> results = parts.apply(new Query(
+                key.namespace(),
+                key.group(),
+                key.dataId(),
+                md5,
+                listing.head(),
+                params.get(GrayParams.NAME),
+                planned == null ? null : planned.kind(),
+                planned == null ? null : planned.expression(),
+                params.get(CLAIMS)));
         Collection<Part> all = results.byMember().values();
         Page<Row> page = listing.merged(
                 all.stream().flatMap(part -> part.first().stream()).toList(),
@@ -121,7 +266,13 @@ final class ListenerRoutes {
                         md5,
                         entry == null ? "" : Long.toString(entry.writeId() & Long.MAX_VALUE),
                         all.stream().mapToInt(Part::behind).sum(),
-                        page),
+                        page,
+                        texts.gray().isEmpty() && planned == null
+                                ? null
+                                : shares(all.stream()
+                                        .flatMap(part -> part.shares() == null
+                                                ? Stream.of(new Share("", part.total(), part.behind()))
+                                                : part.shares().stream()))),
                 results.unreachable());
     }
 }

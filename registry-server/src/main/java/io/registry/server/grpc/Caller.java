@@ -7,6 +7,7 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.persistent.GrayClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin for the audit log; names the user once the request is authorized
  * @param requestType the wire type, for the audit log
+ * @param tagHeader chooses a configuration text; usually null
  */
 record Caller(
         Connection connection,
@@ -21,7 +23,8 @@ record Caller(
         String application,
         Credentials credentials,
         String requestType,
-        ListCompression compression) {
+        ListCompression compression,
+        @Nullable String tagHeader) {
 
     /** Accepts only tokens, because hashing a password would block an I/O thread that many connections share. */
     static Caller of(Connection connection, Envelope message, ListCompression compression) {
@@ -35,11 +38,17 @@ record Caller(
                 connection.application(),
                 Credentials.of(token, connection.remoteIp()),
                 message.type(),
-                compression);
+                compression,
+                message.header(GrayClient.TAG_LABEL));
     }
 
     ClientId client() {
         return connection.client();
+    }
+
+    /** Returns what chooses a configuration text; {@code tag} is that of the request's body, or blank. */
+    GrayClient claims(String tag) {
+        return connection.claims().asking(tag, tagHeader);
     }
 
     /** Describes the request for the policy; {@code service} is null if it names none. */
@@ -49,7 +58,14 @@ record Caller(
 
     Caller as(Principal user) {
         return user.isKnown()
-                ? new Caller(connection, origin.as(user.label()), application, credentials, requestType, compression)
+                ? new Caller(
+                        connection,
+                        origin.as(user.label()),
+                        application,
+                        credentials,
+                        requestType,
+                        compression,
+                        tagHeader)
                 : this;
     }
 }

@@ -15,10 +15,13 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ConfigListeners.Named;
@@ -56,22 +59,25 @@ public final class ConfigRequests {
 
     CompletionStage<OutboundEnvelope> query(Caller caller, ConfigRequest.Query query) {
         ConfigKey key = key(query.entry());
-        ConfigEntry entry = query.tag().isBlank() ? configuration.get(key) : null;
+        ConfigTexts.Served served = configuration.serve(key, caller.claims(query.tag()));
         return CompletableFuture.completedFuture(
-                entry == null
+                served == null
                         ? ConfigAnswers.absent()
                         : ConfigAnswers.query(
-                                entry.text(),
-                                entry.md5(),
-                                entry.type(),
-                                entry.encryptedDataKey(),
-                                entry.changedMillis()));
+                                served.entry().text(),
+                                served.entry().md5(),
+                                served.type(),
+                                served.entry().encryptedDataKey(),
+                                served.changedMillis(),
+                                served.isBeta(),
+                                served.tag()));
     }
 
     CompletionStage<OutboundEnvelope> publish(Caller caller, ConfigRequest.Publish publish) {
         ConfigKey key = key(publish.entry());
-        checkPlain("tag", publish.additions().getOrDefault("tag", ""));
-        checkPlain("betaIps", publish.additions().getOrDefault("betaIps", ""));
+        GrayRule rule = GrayRules.ofNacos(
+                publish.additions().getOrDefault("betaIps", ""),
+                publish.additions().getOrDefault("tag", ""));
         String tags = addition(publish, "config_tags");
         ConfigOperator.Draft draft = new ConfigOperator.Draft(
                 publish.text(),
@@ -82,11 +88,18 @@ public final class ConfigRequests {
                 tags == null ? null : ConfigOperator.tags(tags));
         return configuration.offload(
                 draft,
-                () -> audited(
-                        publish,
-                        caller,
-                        key,
-                        configuration.publish(caller.origin(), key, draft, publish.casMd5(), caller.application())));
+                () -> rule == null
+                        ? audited(
+                                publish,
+                                caller,
+                                key.toString(),
+                                configuration.publish(
+                                        caller.origin(), key, draft, publish.casMd5(), caller.application()))
+                        : audited(
+                                publish,
+                                caller,
+                                key + " " + rule.brief(),
+                                configuration.gray().publish(caller.origin(), key, rule, draft, publish.casMd5())));
     }
 
     /** Returns null for a blank one: some SDKs send an empty string for what their caller has not named. */
@@ -97,25 +110,19 @@ public final class ConfigRequests {
 
     CompletionStage<OutboundEnvelope> remove(Caller caller, ConfigRequest.Remove remove) {
         ConfigKey key = key(remove.entry());
-        checkPlain("tag", remove.tag());
-        return audited(remove, caller, key, configuration.remove(caller.origin(), key));
-    }
-
-    /** Variants are not supported. Ignoring the parameter would change the entry for all clients. */
-    private static void checkPlain(String name, String value) {
-        if (!value.isBlank()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    name + ": given (expected: none, since an entry has one text for all here)");
+        if (remove.tag().isBlank()) {
+            return audited(remove, caller, key.toString(), configuration.remove(caller.origin(), key));
         }
+        var stop = configuration.gray().stopIfPresent(caller.origin(), key, GrayRules.namesOfTag(remove.tag()), "", "");
+        return audited(remove, caller, key + " tag=" + remove.tag().strip(), stop);
     }
 
     private CompletionStage<OutboundEnvelope> audited(
-            ConfigRequest request, Caller caller, ConfigKey key, CompletionStage<?> write) {
+            ConfigRequest request, Caller caller, String subject, CompletionStage<?> write) {
         Consumer<String> record = detail -> authorizer
                 .audit()
                 .accept(new RegistryEvent.Operated(caller.origin(), caller.requestType(), null, "", 0, detail));
-        return WriteOutcomes.audited(write, key.toString(), record)
+        return WriteOutcomes.audited(write, subject, record)
                 .thenApply(done -> ConfigAnswers.done(request.answerType()));
     }
 
@@ -158,6 +165,7 @@ public final class ConfigRequests {
             List<Named> all = admitted.stream().map(Map.Entry::getKey).toList();
             return listeners.cancel(caller.client(), all).thenApply(done -> ConfigAnswers.changed(List.of()));
         }
+        GrayClient claims = caller.claims("");
         Map<Named, ConfigListenerView> all = new LinkedHashMap<>();
         admitted.forEach(each -> all.put(
                 each.getKey(),
@@ -165,11 +173,12 @@ public final class ConfigRequests {
                         caller.origin().address(),
                         caller.application(),
                         Origin.Protocol.GRPC,
-                        Objects.requireNonNullElse(each.getValue().md5(), ""))));
+                        Objects.requireNonNullElse(each.getValue().md5(), ""),
+                        claims)));
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)
-                .thenApply(begun -> ConfigAnswers.changed(stale(caller, admitted), denied));
+                .thenApply(begun -> ConfigAnswers.changed(stale(caller, claims, admitted), denied));
     }
 
     /** A listener outlasts its request, so {@link RightsWatch} must know whose it is. */
@@ -180,13 +189,13 @@ public final class ConfigRequests {
         return decision.allowed();
     }
 
-    private List<Entry> stale(Caller caller, List<Map.Entry<Named, Known>> entries) {
+    private List<Entry> stale(Caller caller, GrayClient claims, List<Map.Entry<Named, Known>> entries) {
         List<Entry> stale = new ArrayList<>();
         List<ConfigKey> undecided = new ArrayList<>();
         for (Map.Entry<Named, Known> each : entries) {
             ConfigKey key = each.getKey().key();
             ConfigOperator.Copy copy =
-                    configuration.compare(key, each.getValue().md5());
+                    configuration.compare(key, claims, each.getValue().md5());
             if (copy == ConfigOperator.Copy.STALE) {
                 stale.add(each.getValue().entry());
             } else if (copy == ConfigOperator.Copy.UNDECIDED) {

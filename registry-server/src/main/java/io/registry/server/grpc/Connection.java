@@ -6,9 +6,12 @@ import io.registry.distro.model.ClientId;
 import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.auth.Principal;
+import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.MessageLimit;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +35,8 @@ final class Connection {
 
     private static final MessageLimit BEFORE_SETUP = new MessageLimit(ClientMessageLimit.DEFAULT, false);
 
+    private static final GrayClient NO_CLAIMS = new GrayClient("", Map.of(), "");
+
     /** PENDING until setup, JOINING while the core adds the client, then REGISTERED. GONE is final. */
     enum State {
         PENDING,
@@ -52,6 +57,7 @@ final class Connection {
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
     private volatile String application = "";
+    private volatile GrayClient claims = NO_CLAIMS;
     private volatile MessageLimit limit = BEFORE_SETUP;
     private volatile Principal user = Principal.ANONYMOUS;
     private volatile long drainedNanos;
@@ -124,9 +130,13 @@ final class Connection {
     }
 
     /** Must be called before JOINING ends. */
-    void joined(StreamWriter joinedStream, String joinedApplication, MessageLimit joinedLimit) {
+    void joined(StreamWriter joinedStream, ConnectionDetails details, MessageLimit joinedLimit) {
         stream = joinedStream;
-        application = joinedApplication;
+        application = details.appName();
+        claims = new GrayClient(
+                details.clientIp().isBlank() ? details.remoteIp() : details.clientIp(),
+                details.labels(),
+                details.version());
         limit = joinedLimit;
     }
 
@@ -155,6 +165,11 @@ final class Connection {
     /** Returns the application name that the client sent; empty before setup. */
     String application() {
         return application;
+    }
+
+    /** Returns what the client has declared at its setup. */
+    GrayClient claims() {
+        return claims;
     }
 
     /** Writes to the push stream, if there is one. */

@@ -141,7 +141,7 @@ public final class ConnectionManager implements ClientResets {
             connection.move(State.JOINING, State.PENDING);
             return refusal;
         }
-        connection.joined(stream, details.appName(), pusher.limit());
+        connection.joined(stream, details, pusher.limit());
         connection.active(nanos.getAsLong());
         operator.connected(connection.client(), details, pusher);
         counters.setups.increment();

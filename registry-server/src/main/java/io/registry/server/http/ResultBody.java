@@ -17,6 +17,8 @@ public final class ResultBody {
         NOT_FOUND(20004, "resource not found"),
         /** A compare-and-set failed. */
         CONFLICT(20005, "resource conflict"),
+        TOO_MANY_GRAY_RELEASES(20010, "config gray version version over max count"),
+        GRAY_RULE(20011, "config gray rule format invalid"),
         WEIGHT(21001, "weight error"),
         METADATA(21002, "instance metadata error"),
         /** A heartbeat for an unknown instance. */

@@ -40,6 +40,9 @@ public final class CoreMeters {
         meters.gauge(
                 "registry.configuration.entries",
                 () -> local.store().state().configuration().size());
+        meters.gauge(
+                "registry.config.gray.releases",
+                () -> local.store().state().gray().size());
         meters.gauge("registry.connections", this::connections);
         meters.gauge(
                 "registry.clients", () -> connections() + local.heartbeats().size());

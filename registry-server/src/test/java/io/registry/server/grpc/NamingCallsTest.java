@@ -26,8 +26,8 @@ class NamingCallsTest {
     private final ServiceKey orders = service("orders");
     private final Connection connection = node.connect().connection();
     private final NamingCalls calls = GrpcFixture.namingCalls(core);
-    private final Caller caller =
-            new Caller(connection, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test", ListCompression.NONE);
+    private final Caller caller = new Caller(
+            connection, CALLER, "app", Credentials.of(null, "127.0.0.1"), "test", ListCompression.NONE, null);
 
     @Test
     void hiddenEphemeralInstanceCanBeDeregistered() {

@@ -99,6 +99,8 @@ class OpenApiTest {
                         "/v3/admin/ns/hold/list",
                         "/v3/admin/ns/override/list",
                         "/v3/admin/cs/config/list",
+                        "/v3/admin/cs/config/gray",
+                        "/v3/admin/cs/config/gray/list",
                         "/v3/admin/cs/history/list",
                         "/v3/admin/cs/history/deleted",
                         "/v3/auth/source/list",

@@ -3,6 +3,7 @@ package io.registry.server.api.admin;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
@@ -79,6 +80,13 @@ final class ProblemRoutes {
 
     private static Resource concerned(Problem problem) {
         Map<String, String> values = problem.values();
+        String dataId = values.get("dataId");
+        if (dataId != null) {
+            return Resource.of(new ConfigKey(
+                    values.getOrDefault("namespaceId", Resource.ALL),
+                    values.getOrDefault("groupName", Resource.ALL),
+                    dataId));
+        }
         return new Resource(
                 values.getOrDefault("namespaceId", Resource.ALL),
                 values.getOrDefault("groupName", Resource.ALL),

@@ -4,10 +4,15 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.audit.WriteOutcomes;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.GrayOperator;
+import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.persistent.GrayRelease;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
@@ -32,7 +37,7 @@ final class ConfigCalls {
 
     static final Param<String> CONTENT =
             Param.text("content", "The text of the entry.").untrimmed();
-    static final Param<String> TAG = Param.text("tag", "Not offered: a read finds no entry, and a write is rejected.");
+    static final Param<String> TAG = Param.text("tag", "Reads, publishes or removes the gray release of this tag.");
     static final Param.Given<String> MESSAGE = Param.text(
                     "message", "The reason for the change, in up to 1,024 characters. The history shows it.")
             .orElse("");
@@ -47,14 +52,14 @@ final class ConfigCalls {
             ParamGroup.of(params -> Objects.requireNonNullElse(params.get(CAS), ""), CAS, CAS_HEADER);
 
     // Some clients send a blank type and application for "not set".
-    private static final Param<String> TYPE = Param.text(
+    static final Param<String> TYPE = Param.text(
             "type", "The format of the text, such as yaml or properties. Absent or blank, it stays as it is.");
     private static final Param<String> APPLICATION =
             Param.text("appName", "The application that the entry belongs to. Absent or blank, it stays as it is.");
     private static final Param.Given<Boolean> CLEAR_APPLICATION = Param.bool(
                     "clearAppName", "If true, the entry no longer belongs to an application.")
             .orElse(false);
-    private static final Param.Given<String> DATA_KEY = Param.text(
+    static final Param.Given<String> DATA_KEY = Param.text(
                     "encryptedDataKey", "The key of a text that the client has encrypted. Send none with plain text.")
             .orElse("");
     private static final Param<String> DESCRIPTION = Param.text(
@@ -89,14 +94,24 @@ final class ConfigCalls {
             TAGS_V1,
             MESSAGE);
 
-    private static final Param.Given<Boolean> BETA =
-            Param.bool("beta", "Not offered: true is rejected.").orElse(false);
-    private static final Param<String> BETA_IPS = Param.text("betaIps", "Not offered: any value is rejected.");
+    private static final Param.Given<Boolean> BETA = Param.bool(
+                    "beta", "If true, a removal ends only the gray release named beta.")
+            .orElse(false);
+    private static final Param<String> BETA_IPS = Param.text(
+            "betaIps",
+            "Publishes only to clients with these addresses, separated by commas; also as a header. It wins over tag.");
     private static final Param<String> BETA_IPS_HEADER = BETA_IPS.inHeader();
+
+    private static final Param<String> GRAY_NAME =
+            Param.text("grayName", "Rejected, unless betaIps or tag names the same release.");
 
     /** Whether the parameters ask for a text that only some clients get. The header is declared with them. */
     static final ParamGroup<Boolean> VARIANTS = ParamGroup.of(
-            params -> params.get(TAG) != null || params.get(BETA_IPS) != null || params.get(BETA),
+            params -> params.get(TAG) != null
+                    || params.get(BETA_IPS) != null
+                    || params.get(BETA)
+                    || params.get(GRAY_NAME) != null,
+            GRAY_NAME,
             TAG,
             BETA,
             BETA_IPS,
@@ -135,38 +150,87 @@ final class ConfigCalls {
         return configuration;
     }
 
-    /** Returns the entry that a call names; null if there is none. */
+    /** Returns the plain text that an operator asks for, or that of the call's tag; null if there is none. */
     @Nullable
     ConfigEntry get(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        return call.params().get(TAG) == null ? configuration.get(key) : null;
+        String tag = call.params().get(TAG);
+        if (tag == null) {
+            return configuration.get(key);
+        }
+        GrayRelease release = configuration.release(key, GrayRule.TAG_PREFIX + tag);
+        return release == null ? null : release.entry();
+    }
+
+    /** Returns the text that the caller gets as a client; null if there is none. */
+    ConfigTexts.@Nullable Served serve(HttpCall call) {
+        return configuration.serve(call.params().get(ConfigParams.KEY), HttpClaims.of(call, tag(call)));
+    }
+
+    private static String tag(HttpCall call) {
+        return Objects.requireNonNullElse(call.params().get(TAG), "");
     }
 
     void publish(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        checkPlain(call);
+        GrayRule rule = GrayRules.ofNacos(betaIps(call), tag(call));
+        // A beta without addresses must not become everybody's text.
+        if (call.params().get(BETA) && (rule == null || !rule.isBeta())) {
+            throw BETA.refusal(true, "betaIps beside it");
+        }
+        checkGrayName(call, rule == null ? "" : rule.name());
         ConfigOperator.Draft draft = call.params().get(DRAFT);
         String text = draft.text();
         // Typed clients switch on this code. Version 1 has none, and keeps the message of the core.
         if ((text == null || text.isBlank()) && !call.path().startsWith("/v1/")) {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, NacosDialect.V2.missing(CONTENT));
         }
-        awaitWrite(call, key, () -> configuration.publish(call.origin(), key, draft, casMd5(call)));
-    }
-
-    private void awaitWrite(HttpCall call, ConfigKey key, Supplier<CompletionStage<@Nullable Void>> write) {
-        try {
-            call.await(audited(call, key, write.get()));
-        } catch (RegistryException e) {
-            throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
+        if (rule == null) {
+            awaitWrite(call, key.toString(), () -> configuration.publish(call.origin(), key, draft, casMd5(call)));
+        } else {
+            awaitWrite(
+                    call,
+                    key + " " + rule.brief(),
+                    () -> configuration.gray().publish(call.origin(), key, rule, draft, casMd5(call)));
         }
     }
 
-    private static String casMd5(HttpCall call) {
-        String parameter = call.params().get(CONDITION);
-        String header = call.header(CAS_HEADER);
+    /** A call that was meant for one release must not change the entry for everybody. */
+    private static void checkGrayName(HttpCall call, String named) {
+        String name = call.params().get(GRAY_NAME);
+        if (name != null && !name.equals(named)) {
+            throw GRAY_NAME.refusal(name, "none here; /v3/admin/cs/config/gray takes it");
+        }
+    }
+
+    private void awaitWrite(HttpCall call, String subject, Supplier<CompletionStage<@Nullable Void>> write) {
+        try {
+            call.await(audited(call, subject, write.get()));
+        } catch (RegistryException e) {
+            throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : coded(call, e);
+        }
+    }
+
+    /** Gives one gray release too many the code that Nacos has for it. */
+    static RuntimeException coded(HttpCall call, RegistryException e) {
+        return !call.path().startsWith("/v1/") && String.valueOf(e.getMessage()).startsWith(GrayOperator.TOO_MANY)
+                ? new RejectedRequest(ResultBody.error(400, ResultBody.Code.TOO_MANY_GRAY_RELEASES, e.getMessage()))
+                : e;
+    }
+
+    static String casMd5(HttpCall call) {
+        return headerOrParameter(call, CAS, CAS_HEADER);
+    }
+
+    private static String betaIps(HttpCall call) {
+        return headerOrParameter(call, BETA_IPS, BETA_IPS_HEADER);
+    }
+
+    private static String headerOrParameter(HttpCall call, Param<String> param, Param<String> inHeader) {
+        String parameter = Objects.requireNonNullElse(call.params().get(param), "");
+        String header = call.header(inHeader);
         if (header != null && !parameter.isEmpty() && !parameter.equals(header)) {
-            throw CAS.refusal(parameter, "the same as in the header, or only one of them");
+            throw param.refusal(parameter, "the same as in the header, or only one of them");
         }
         return header == null ? parameter : header;
     }
@@ -182,36 +246,65 @@ final class ConfigCalls {
 
     void remove(HttpCall call) {
         ConfigKey key = call.params().get(ConfigParams.KEY);
-        checkPlain(call);
+        if (!betaIps(call).isEmpty()) {
+            throw BETA_IPS.refusal("given", "none in a removal; beta=true ends the beta");
+        }
+        String tag = tag(call);
+        checkGrayName(call, call.params().get(BETA) ? GrayRule.BETA : tag.isEmpty() ? "" : GrayRule.TAG_PREFIX + tag);
+        if (call.params().get(BETA)) {
+            call.params().refuse("none beside beta=true", TAG);
+            stopBeta(call);
+        } else if (!tag.isEmpty()) {
+            stop(call, GrayRules.namesOfTag(tag), "tag=" + tag);
+        } else {
+            String md5 = casMd5(call);
+            String message = call.params().get(MESSAGE);
+            awaitWrite(call, key.toString(), () -> configuration.remove(call.origin(), key, md5, message));
+        }
+    }
+
+    static boolean stopsBeta(HttpCall call) {
+        return call.params().get(BETA);
+    }
+
+    void stopBeta(HttpCall call) {
+        stop(call, List.of(GrayRule.BETA), "grayName=" + GrayRule.BETA);
+    }
+
+    private void stop(HttpCall call, List<String> names, String which) {
+        ConfigKey key = call.params().get(ConfigParams.KEY);
         String md5 = casMd5(call);
         String message = call.params().get(MESSAGE);
-        awaitWrite(call, key, () -> configuration.remove(call.origin(), key, md5, message));
+        awaitWrite(
+                call,
+                key + " " + which,
+                () -> configuration.gray().stopIfPresent(call.origin(), key, names, md5, message));
     }
 
     /** Rejects a removal by ids that would do more than its caller asks for. */
     static void checkRemoval(HttpCall call) {
-        checkPlain(call);
+        if (call.params().get(VARIANTS) || call.header(BETA_IPS_HEADER) != null) {
+            throw Params.refusal(
+                    "tag, beta, betaIps or grayName",
+                    "given",
+                    "none of them, since a removal by ids takes whole entries");
+        }
         if (call.params().get(REMOVAL) || call.header(CAS_HEADER) != null) {
             throw CAS.refusal("given", "none, since a removal by ids has no condition");
         }
     }
 
-    /** Rejects tagged and beta writes, which would otherwise replace the entry for all clients. */
-    private static void checkPlain(HttpCall call) {
-        if (call.params().get(VARIANTS) || call.header(BETA_IPS_HEADER) != null) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "tag, beta or betaIps: given (expected: none of them, since an entry has one text for all here)");
-        }
-    }
-
     /** Audits a write when it ends, see {@link WriteOutcomes#audited}. */
     <T> CompletionStage<T> audited(HttpCall call, ConfigKey key, CompletionStage<T> write) {
+        return audited(call, key.toString(), write);
+    }
+
+    <T> CompletionStage<T> audited(HttpCall call, String subject, CompletionStage<T> write) {
         Origin origin = call.origin();
         String action = call.method() + " " + call.path();
         return WriteOutcomes.audited(
                 write,
-                key.toString(),
+                subject,
                 detail -> record.accept(new RegistryEvent.Operated(origin, action, null, "", 0, detail)));
     }
 }

@@ -12,7 +12,9 @@ import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.ConfigChange;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.AccessGuard;
@@ -106,10 +108,12 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         int permits;
         final String address;
         final String application;
+        final GrayClient claims;
 
         Poll(HttpCall call) {
             address = call.remoteAddress();
             application = UntrustedText.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
+            claims = HttpClaims.of(call, "");
         }
 
         ConfigListenerView view(ConfigKey key) {
@@ -118,7 +122,10 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                     application,
                     Origin.Protocol.HTTP,
                     configuration.storedMd5(
-                            key, Objects.requireNonNull(entries.get(key)).md5()));
+                            key,
+                            claims,
+                            Objects.requireNonNull(entries.get(key)).md5()),
+                    claims);
         }
     }
 
@@ -157,6 +164,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                         "Waits until one of some entries changes, and returns their names as URL-encoded text, not JSON.",
                         this)
                 .params(LISTENED.required(), TIMEOUT, NO_WAIT, APPLICATION)
+                .params(HttpClaims.HEADERS)
                 .returnsFile("application/json");
     }
 
@@ -203,7 +211,8 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         boolean waits = call.header(NO_WAIT) == null
                 && !stopping
                 && watched.stream()
-                        .noneMatch(each -> configuration.compare(each.key(), each.md5()) == ConfigOperator.Copy.STALE);
+                        .noneMatch(each -> configuration.compare(each.key(), poll.claims, each.md5())
+                                == ConfigOperator.Copy.STALE);
         if (waits) {
             hold(poll, watched);
             // Register before comparing the hashes, so that no change is missed.
@@ -219,7 +228,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         StringBuilder changed = new StringBuilder();
         Duration timeout = held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
         for (WatchedEntry each : watched) {
-            ConfigOperator.Copy copy = configuration.compare(each.key(), each.md5());
+            ConfigOperator.Copy copy = configuration.compare(each.key(), poll.claims, each.md5());
             if (copy == ConfigOperator.Copy.STALE) {
                 changed.append(each.line());
             } else if (copy == ConfigOperator.Copy.UNDECIDED) {
@@ -316,8 +325,13 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ConfigChanged changed) {
-            ConfigKey key = changed.change().key();
-            notifyPolls(key, byKey.getOrDefault(key, Set.of()).toArray(new Poll[0]), 0);
+            ConfigChange change = changed.change();
+            notifyPolls(
+                    change.key(),
+                    byKey.getOrDefault(change.key(), Set.of()).stream()
+                            .filter(poll -> change.reaches(poll.claims))
+                            .toArray(Poll[]::new),
+                    0);
         }
     }
 

@@ -24,7 +24,7 @@ final class ConfigRoutes {
 
     private static final String LEFT_OUT =
             "this call of the configuration is not offered here (expected: one that openapi.json describes;"
-                    + " gray releases, approval and quotas are left out)";
+                    + " approval and quotas are left out)";
     private static final Response LEFT_OUT_V1 = Response.text(501, LEFT_OUT);
 
     private static final Access READ = Access.discover(ConfigParams.ENTRY);
@@ -35,6 +35,7 @@ final class ConfigRoutes {
     private final EntryOperations entries;
     private final ListOperations lists;
     private final ArchiveOperations archives;
+    private final GrayRoutes gray;
     private final ConfigPolls polls;
 
     /** Sends an audit event for each change to {@code record}. */
@@ -51,6 +52,7 @@ final class ConfigRoutes {
         this.lists = new ListOperations(
                 search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy));
         this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos));
+        this.gray = new GrayRoutes(calls, longTexts);
         this.polls = polls;
     }
 
@@ -65,10 +67,10 @@ final class ConfigRoutes {
                 .delete("", remove)
                 .with(LIST)
                 .get("/searchDetail", lists.listWithTextsOperation(routes));
-        routes.under("/v3/client/cs/config", READ).get("", entries.detailOperation(200));
+        routes.under("/v3/client/cs/config", READ).get("", entries.readV3Operation());
         addV3Lists(routes);
         routes.under(V3, READ)
-                .get("", entries.detailOperation(404))
+                .get("", entries.detailOperation())
                 .with(WRITE)
                 .post("", publish)
                 .delete("", remove)
@@ -77,6 +79,7 @@ final class ConfigRoutes {
         // A path of its own: an older member would ignore a parameter, and import.
         routes.under(ADMIN, Access.discover(ConfigImport.TARGET))
                 .post("/import/preview", archives.previewOperation(routes));
+        gray.addTo(routes);
         leaveOut(routes.under("/v1/cs", Access.OPEN), LEFT_OUT_V1);
         leaveOut(
                 routes.under(List.of("/v2/cs", "/v3/client/cs", "/v3/admin/cs", "/v3/console/cs"), Access.OPEN),
@@ -84,9 +87,9 @@ final class ConfigRoutes {
     }
 
     private void addV1(Routes routes) {
-        V1ConfigOperations v1 = new V1ConfigOperations(entries, lists, archives);
+        V1ConfigOperations v1 = new V1ConfigOperations(entries, lists, archives, gray);
         routes.under("/v1/cs", V1ConfigOperations.GET_ACCESS)
-                .get("/configs", v1.getOperation(routes, LEFT_OUT_V1))
+                .get("/configs", v1.getOperation(routes))
                 .with(READ)
                 .get("/configs/catalog", entries.catalogOperation())
                 .with(V1ConfigOperations.POST_ACCESS)

@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import io.registry.proto.codec.ConfigAnswers;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
@@ -66,43 +67,64 @@ final class EntryOperations {
     }
 
     Response readV1(HttpCall call) {
-        ConfigEntry entry = calls.get(call);
         if ("all".equals(call.params().get(SHOW))) {
+            ConfigEntry entry = calls.get(call);
             return Response.jsonUtf8(
                     entry == null ? new byte[0] : encode(entry, () -> RecordJson.bytes(row(call, entry))));
         }
-        if (entry == null) {
+        ConfigTexts.Served served = calls.serve(call);
+        if (served == null) {
             return Response.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
         }
-        return withHeaders(encode(entry, () -> Response.text(200, text(call, entry))), entry);
+        return withHeaders(encode(served.entry(), () -> Response.text(200, text(call, served.entry()))), served);
     }
 
     Operation readV2Operation() {
         return Operation.of("Returns the text of an entry.", this::readV2)
                 .params(ConfigParams.KEY, ConfigCalls.TAG)
+                .params(HttpClaims.HEADERS)
                 .returns(String.class);
     }
 
     private Response readV2(HttpCall call) {
-        ConfigEntry entry = calls.get(call);
-        return entry == null
+        ConfigTexts.Served served = calls.serve(call);
+        return served == null
                 ? Response.bare(404, ABSENT_V2)
-                : withHeaders(encode(entry, () -> RecordJson.success(text(call, entry))), entry);
+                : withHeaders(encode(served.entry(), () -> RecordJson.success(text(call, served.entry()))), served);
     }
 
-    Operation detailOperation(int absentStatus) {
-        return Operation.of(
-                        "Returns an entry with its details, or code 20004 if it is absent.",
-                        call -> detail(call, absentStatus))
+    Operation readV3Operation() {
+        return Operation.of("Returns the text that this client gets, or code 20004 if there is none.", this::readV3)
+                .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
+                .params(HttpClaims.HEADERS)
+                .returns(EntryRow.class);
+    }
+
+    /** The clients of v3 decrypt by themselves, as those of gRPC do. */
+    private Response readV3(HttpCall call) {
+        ConfigParams.catchUpIfAsked(call, calls.configuration());
+        ConfigTexts.Served served = calls.serve(call);
+        return served == null
+                ? ResultBody.error(200, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
+                : encode(
+                        served.entry(),
+                        () -> RecordJson.success(EntryRow.of(
+                                call.params().get(ConfigParams.KEY),
+                                served,
+                                served.entry().text())));
+    }
+
+    Operation detailOperation() {
+        return Operation.of("Returns an entry with its details, or code 20004 if it is absent.", this::detail)
                 .params(ConfigParams.KEY, ConfigParams.CONSISTENT, ConfigCalls.TAG)
                 .returns(EntryRow.class);
     }
 
-    private Response detail(HttpCall call, int absentStatus) {
+    private Response detail(HttpCall call) {
         ConfigParams.catchUpIfAsked(call, calls.configuration());
         ConfigEntry entry = calls.get(call);
         return entry == null
-                ? ResultBody.error(absentStatus, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
+                ? ResultBody.error(404, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
                 : encode(entry, () -> RecordJson.success(row(call, entry)));
     }
 
@@ -126,23 +148,28 @@ final class EntryOperations {
         return longTexts.encode(entry.text().length(), response);
     }
 
-    private static Response withHeaders(Response response, ConfigEntry entry) {
+    private static Response withHeaders(Response response, ConfigTexts.Served served) {
+        ConfigEntry entry = served.entry();
         Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("Config-Type", entry.type());
+        headers.put("Config-Type", served.type());
         headers.put("Content-MD5", entry.md5());
-        headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(entry.changedMillis())));
+        headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(served.changedMillis())));
         // Older versions stored any text. Tomcat would drop such a header, and log the key on every read.
         if (entry.encryptedDataKey().chars().allMatch(c -> c <= 0xff)) {
             headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
+        }
+        if (served.isBeta()) {
+            headers.put("isBeta", "true");
+        }
+        String tag = EntryRow.encodedTag(served);
+        if (tag != null) {
+            headers.put("tag", tag);
         }
         return response.with(headers).uncached();
     }
 
     private String text(HttpCall call, ConfigEntry entry) {
-        // The clients of v3 decrypt by themselves, as those of gRPC do.
-        return call.path().startsWith("/v3/client/")
-                ? entry.text()
-                : calls.configuration().encryption().text(call.params().get(ConfigParams.KEY), entry);
+        return calls.configuration().encryption().text(call.params().get(ConfigParams.KEY), entry);
     }
 
     private EntryRow row(HttpCall call, ConfigEntry entry) {

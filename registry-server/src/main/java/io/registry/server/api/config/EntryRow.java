@@ -3,12 +3,16 @@ package io.registry.server.api.config;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An entry in a response, with the field names of all API versions. An empty description or list of tags is left out.
  *
  * @param decrypted true if the content is not the stored text, to which MD5 and data key belong; otherwise left out
+ * @param tag only with the text of a tag
  */
 record EntryRow(
         String id,
@@ -29,13 +33,19 @@ record EntryRow(
         boolean beta,
         @Nullable String desc,
         @Nullable String configTags,
-        @Nullable Boolean decrypted) {
+        @Nullable Boolean decrypted,
+        @Nullable String tag) {
 
     static EntryRow of(ConfigKey key, ConfigEntry entry, boolean withText) {
         return of(key, entry, withText ? entry.text() : null);
     }
 
     static EntryRow of(ConfigKey key, ConfigEntry entry, @Nullable String text) {
+        return of(key, new ConfigTexts.Served(entry, null, entry.type(), entry.changedMillis()), text);
+    }
+
+    static EntryRow of(ConfigKey key, ConfigTexts.Served served, @Nullable String text) {
+        ConfigEntry entry = served.entry();
         return new EntryRow(
                 Long.toString(entry.id()),
                 key.dataId(),
@@ -47,14 +57,20 @@ record EntryRow(
                 key.namespace().equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : key.namespace(),
                 key.namespace(),
                 entry.application(),
-                entry.type(),
-                entry.type(),
+                served.type(),
+                served.type(),
                 entry.createdMillis(),
                 entry.changedMillis(),
-                entry.changedMillis(),
-                false,
+                served.changedMillis(),
+                served.isBeta(),
                 entry.description().isEmpty() ? null : entry.description(),
                 entry.tags().isEmpty() ? null : String.join(",", entry.tags()),
-                text == null || text.equals(entry.text()) ? null : true);
+                text == null || text.equals(entry.text()) ? null : true,
+                encodedTag(served));
+    }
+
+    static @Nullable String encodedTag(ConfigTexts.Served served) {
+        String tag = served.tag();
+        return tag == null ? null : URLEncoder.encode(tag, StandardCharsets.UTF_8);
     }
 }

@@ -12,6 +12,7 @@ import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.Access;
@@ -42,8 +43,12 @@ final class ListenerQueries {
                     "aggregation", "If false, only this member's listeners are shown.")
             .orElse(true);
 
-    /** A listener, with the MD5 of the text that it last reported. */
-    record Listener(ConfigKey key, String address, String md5) {}
+    /** A listener, with the MD5 of the text that it last reported. An older member does not tell whether that is current. */
+    record Listener(
+            ConfigKey key,
+            String address,
+            String md5,
+            @Nullable Boolean current) {}
 
     record Found(List<Listener> listeners) {}
 
@@ -170,12 +175,19 @@ final class ListenerQueries {
     /** Of several listeners under one name, one that is behind counts. */
     private Map<String, String> md5s(Stream<Listener> listeners, Function<Listener, String> name) {
         Map<String, String> md5s = new TreeMap<>();
-        listeners.forEach(each -> md5s.merge(
-                name.apply(each),
-                each.md5(),
-                (first, next) ->
-                        configuration.compare(each.key(), next) == ConfigOperator.Copy.CURRENT ? first : next));
+        listeners.forEach(
+                each -> md5s.merge(name.apply(each), each.md5(), (first, next) -> isCurrent(each) ? first : next));
         return md5s;
+    }
+
+    private boolean isCurrent(Listener listener) {
+        return listener.current() != null
+                ? listener.current()
+                : isCurrent(listener.key(), new GrayClient(listener.address(), Map.of(), ""), listener.md5());
+    }
+
+    private boolean isCurrent(ConfigKey key, GrayClient claims, String md5) {
+        return configuration.compare(key, claims, md5) == ConfigOperator.Copy.CURRENT;
     }
 
     /** Adds the listeners of the other members, and returns the members that did not answer. */
@@ -205,12 +217,16 @@ final class ListenerQueries {
                 polls.at(address.ip())));
     }
 
-    private static Found found(Stream<Map.Entry<ConfigKey, ConfigListenerView>> views) {
+    private Found found(Stream<Map.Entry<ConfigKey, ConfigListenerView>> views) {
         List<Listener> listeners = views.limit(LISTENERS_MAX + 1)
                 .map(each -> new Listener(
                         each.getKey(),
                         each.getValue().address(),
-                        each.getValue().md5()))
+                        each.getValue().md5(),
+                        isCurrent(
+                                each.getKey(),
+                                each.getValue().claims(),
+                                each.getValue().md5())))
                 .toList();
         if (listeners.size() > LISTENERS_MAX) {
             throw new RegistryException(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param complete whether the result is certainly the namespace of that time
  * @param deletionsKnown false if an entry of that time may have been deleted without a trace
  * @param unknownCount the entries whose state at that time is no longer known; they stay as they are
+ * @param grayCount the gray releases that stay in force; left out if there are none
  * @param entries only in a preview; the unknown ones come first
  */
 record RewindReport(
@@ -30,6 +31,7 @@ record RewindReport(
         long changeCount,
         long deleteCount,
         long unknownCount,
+        @Nullable Long grayCount,
         @Nullable Page<RewindEntry> entries) {
 
     /**
@@ -65,19 +67,19 @@ record RewindReport(
         }
     }
 
-    static RewindReport preview(Rewind plan, Paging paging) {
+    static RewindReport preview(Rewind plan, long grayCount, Paging paging) {
         List<RewindEntry> rows = Stream.concat(
                         plan.incomplete().stream().map(RewindEntry::unknown),
                         plan.steps().stream().map(RewindEntry::of))
                 .toList();
-        return of(plan, PageBody.rows(paging.of(rows), row -> row));
+        return of(plan, grayCount, PageBody.rows(paging.of(rows), row -> row));
     }
 
-    static RewindReport done(Rewind plan) {
-        return of(plan, null);
+    static RewindReport done(Rewind plan, long grayCount) {
+        return of(plan, grayCount, null);
     }
 
-    private static RewindReport of(Rewind plan, @Nullable Page<RewindEntry> entries) {
+    private static RewindReport of(Rewind plan, long grayCount, @Nullable Page<RewindEntry> entries) {
         return new RewindReport(
                 plan.namespace(),
                 plan.atMillis(),
@@ -88,6 +90,7 @@ record RewindReport(
                 count(plan, Rewind.Action.CHANGE),
                 count(plan, Rewind.Action.DELETE),
                 plan.incomplete().size(),
+                grayCount == 0 ? null : grayCount,
                 entries);
     }
 

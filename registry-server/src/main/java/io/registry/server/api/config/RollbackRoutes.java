@@ -15,6 +15,7 @@ import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.Input;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;
 import io.registry.server.http.Params;
@@ -41,9 +42,10 @@ final class RollbackRoutes {
     private static final Param.Given<Long> VERSION = VersionRoutes.VERSION_ID.required();
     private static final Param<String> CAS = Param.text(
                     "casMd5",
-                    "Rolls back only if the present text has this MD5; if empty, only if the entry is absent. May also be a header.")
+                    "Writes only if the plain text has this MD5; if empty, only if the entry is absent. May also be a header.")
             .orBlank();
     private static final Param<String> CAS_HEADER = CAS.inHeader();
+    static final Input[] CONDITION = {CAS, CAS_HEADER};
 
     private static final Param<String> NAMESPACE_ID = Param.text("namespaceId", "The namespace.");
 
@@ -110,7 +112,7 @@ final class RollbackRoutes {
         return RecordJson.success(true);
     }
 
-    private static @Nullable String expectedMd5(HttpCall call) {
+    static @Nullable String expectedMd5(HttpCall call) {
         String header = call.header(CAS_HEADER);
         String parameter = call.params().get(CAS);
         if (header != null && parameter != null && !header.equals(parameter)) {
@@ -164,8 +166,9 @@ final class RollbackRoutes {
 
     private Response preview(HttpCall call) {
         Params params = unfiltered(call);
-        return RecordJson.success(RewindReport.preview(
-                history.preview(params.get(NAMESPACE), params.get(AT)), params.get(VersionRoutes.PAGING)));
+        Rewind plan = history.preview(params.get(NAMESPACE), params.get(AT));
+        return RecordJson.success(
+                RewindReport.preview(plan, history.grayReleasesAfter(plan), params.get(VersionRoutes.PAGING)));
     }
 
     private Operation rewindOperation(Routes routes) {
@@ -188,7 +191,7 @@ final class RollbackRoutes {
                         write, "namespaceId=" + namespace + " atMillis=" + at, auditor)
                 .thenApply(plan -> {
                     plan.steps().forEach(step -> auditor.accept(detail(step)));
-                    return RewindReport.done(plan);
+                    return RewindReport.done(plan, history.grayReleasesAfter(plan));
                 });
         return RecordJson.success(call.await(report));
     }

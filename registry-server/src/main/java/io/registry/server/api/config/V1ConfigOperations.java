@@ -21,11 +21,13 @@ import io.registry.server.http.V1Result;
 final class V1ConfigOperations {
 
     private static final Response TRUE = Response.jsonUtf8(RecordJson.bytes(true));
+    private static final Response BETA_STOPPED = RecordJson.bare(new V1Result<>(200, "stop beta ok", true));
     private static final Param.Given<Boolean> EXPORT =
             ConfigParams.flag("exportV2", "If true, exports entries as a zip archive.");
     private static final Param.Given<Boolean> IMPORT =
             ConfigParams.flag("import", "If true, imports the zip archive in the body.");
-    private static final Param.Given<Boolean> BETA = ConfigParams.flag("beta", "Not offered: true gets status 501.");
+    private static final Param.Given<Boolean> BETA =
+            ConfigParams.flag("beta", "If true, returns the gray release named beta.");
     private static final Param.Given<Boolean> CLONE =
             ConfigParams.flag("clone", "If true, clones the entries that the JSON body names.");
     private static final Param<String> DELETE_BY = Param.text(
@@ -71,27 +73,37 @@ final class V1ConfigOperations {
     private final EntryOperations entries;
     private final ListOperations lists;
     private final ArchiveOperations archives;
+    private final GrayRoutes gray;
 
-    V1ConfigOperations(EntryOperations entries, ListOperations lists, ArchiveOperations archives) {
+    V1ConfigOperations(EntryOperations entries, ListOperations lists, ArchiveOperations archives, GrayRoutes gray) {
+        this.gray = gray;
         this.entries = entries;
         this.lists = lists;
         this.archives = archives;
     }
 
-    Operation getOperation(Routes routes, Response notOffered) {
+    Operation getOperation(Routes routes) {
         Handler export = routes.limited(archives::export);
-        Handler list = call -> call.params().get(BETA) ? notOffered : lists.listWithTexts(call);
+        Handler list = call -> {
+            if (call.params().get(BETA)) {
+                throw BETA.refusal(true, "none in a search; /v3/admin/cs/config/gray/list lists gray releases");
+            }
+            return lists.listWithTexts(call);
+        };
         Handler searchTexts = routes.limited(list);
         Handler handler = call -> switch (Get.of(call)) {
             case ARCHIVE -> export.handle(call);
             case LIST -> (EntryFilter.readsTexts(call.params()) ? searchTexts : list).handle(call);
-            case ENTRY -> call.params().get(BETA) ? notOffered : entries.readV1(call);
+            case ENTRY -> call.params().get(BETA) ? gray.betaV1(call) : entries.readV1(call);
         };
         return Operation.of("Returns the text of an entry; with search a list, and with exportV2 an archive.", handler)
                 .params(ConfigSearch.LIST, EXPORT, ConfigSearch.EXPORT)
                 .params(ConfigParams.KEY, EntryOperations.SHOW, ConfigCalls.TAG, BETA)
+                .params(HttpClaims.HEADERS)
                 .returnsText()
                 .returnsBare(EntryRow.class)
+                .returnsBare(V1Result.class, GrayRow.class)
+                .returnsBare(V1Result.class, Void.class)
                 .returnsBare(Page.class, EntryRow.class)
                 .returnsFile(ArchiveOperations.ZIP);
     }
@@ -120,7 +132,9 @@ final class V1ConfigOperations {
 
     Operation deleteOperation(Routes routes) {
         Handler removeByIds = routes.limited(call -> lists.removeByIds(call, V1Result.success(true)));
-        Handler handler = call -> removesByIds(call) ? removeByIds.handle(call) : entries.remove(call, TRUE);
+        Handler handler = call -> removesByIds(call)
+                ? removeByIds.handle(call)
+                : entries.remove(call, ConfigCalls.stopsBeta(call) ? BETA_STOPPED : TRUE);
         return Operation.of("Removes an entry, or with delType several.", handler)
                 .params(ConfigParams.DATA_ID, ConfigParams.KEY, DELETE_BY, ConfigParams.IDS)
                 .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)

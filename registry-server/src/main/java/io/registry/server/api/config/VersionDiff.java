@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.registry.server.core.config.Encryption;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.GrayRule;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,14 +27,19 @@ record VersionDiff(
     private record Side(String md5, String text, String dataKey, String extInfo) {
         static final Side ABSENT = new Side("", "", "", "");
 
-        static Side of(ConfigEntry entry, String text) {
-            return new Side(entry.md5(), text, entry.encryptedDataKey(), VersionRow.extInfo(entry));
+        static Side of(ConfigVersion version, ConfigEntry entry, @Nullable GrayRule gray, Encryption encryption) {
+            return new Side(
+                    entry.md5(),
+                    encryption.text(version.key(), entry),
+                    entry.encryptedDataKey(),
+                    VersionRow.extInfo(entry, gray, version.user()));
         }
     }
 
-    /** {@code next} is the entry of the following version, or else the present one. */
-    static VersionDiff of(ConfigVersion version, @Nullable ConfigEntry next, Encryption encryption) {
-        Side held = Side.of(version.entry(), encryption.text(version.key(), version.entry()));
+    /** {@code next} and its rule are those of the following version of the same text, or else the present ones. */
+    static VersionDiff of(
+            ConfigVersion version, @Nullable ConfigEntry next, @Nullable GrayRule nextRule, Encryption encryption) {
+        Side held = Side.of(version, version.entry(), version.gray(), encryption);
         return switch (version.change()) {
             case CREATED -> of(version, Side.ABSENT, held);
             case DELETED -> of(version, held, Side.ABSENT);
@@ -41,8 +47,9 @@ record VersionDiff(
                 of(
                         version,
                         held,
-                        next != null && next.changedMillis() == version.changedMillis()
-                                ? Side.of(next, encryption.text(version.key(), next))
+                        // Only a plain text can change without a version.
+                        next != null && (nextRule != null || next.changedMillis() == version.changedMillis())
+                                ? Side.of(version, next, nextRule, encryption)
                                 : null);
         };
     }

@@ -8,6 +8,8 @@ import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.GrayRelease;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
@@ -162,7 +164,7 @@ final class VersionRoutes {
         ConfigKey key = call.params().get(ConfigParams.KEY);
         long id = call.params().get(ENTRY_ID);
         for (ConfigVersion version : history.versions(key)) {
-            if (version.entry().id() == id) {
+            if (version.gray() == null && version.entry().id() == id) {
                 return success(api, version, this::withText);
             }
         }
@@ -190,13 +192,17 @@ final class VersionRoutes {
 
     private VersionDiff diff(ConfigVersion version) {
         // The entry is read first, so that a change between the two reads is among the versions.
-        ConfigEntry next = configuration.get(version.key());
+        GrayRelease release = version.gray() == null ? null : configuration.release(version.key(), version.grayName());
+        ConfigEntry next =
+                version.gray() == null ? configuration.get(version.key()) : release == null ? null : release.entry();
+        GrayRule nextRule = release == null ? null : release.rule();
         for (ConfigVersion other : history.versions(version.key())) {
-            if (other.id() > version.id()) {
+            if (other.id() > version.id() && other.grayName().equals(version.grayName())) {
                 next = other.entry();
+                nextRule = other.gray();
             }
         }
-        return VersionDiff.of(version, next, configuration.encryption());
+        return VersionDiff.of(version, next, nextRule, configuration.encryption());
     }
 
     private Operation entriesV1Operation(Routes routes) {

@@ -6,6 +6,7 @@ import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.RecordJson;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content null in a list
  * @param srcUser null if the caller was anonymous
- * @param extInfo type, description and tags, as JSON text
+ * @param extInfo type, description and tags, and name and rule of a gray release, as JSON text
  * @param message left out if the caller gave none
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
@@ -75,9 +76,9 @@ record VersionRow(
                 version.address(),
                 version.user().isEmpty() ? null : version.user(),
                 opType(version.change()),
-                "formal",
-                "",
-                extInfo(entry),
+                version.gray() == null ? "formal" : "gray",
+                version.grayName(),
+                extInfo(version),
                 time,
                 time,
                 version.atMillis(),
@@ -99,11 +100,20 @@ record VersionRow(
         };
     }
 
-    static String extInfo(ConfigEntry entry) {
+    static String extInfo(ConfigVersion version) {
+        return extInfo(version.entry(), version.gray(), version.user());
+    }
+
+    static String extInfo(ConfigEntry entry, @Nullable GrayRule gray, String user) {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("type", entry.type());
         fields.put("config_tags", String.join(",", entry.tags()));
         fields.put("c_desc", entry.description());
+        if (gray != null) {
+            fields.put("gray_name", gray.name());
+            fields.put("src_user", user);
+            fields.put("gray_rule", GrayRow.ruleOfVersion(gray));
+        }
         fields.values().removeIf(String::isEmpty);
         return RecordJson.MAPPER.writeValueAsString(fields);
     }

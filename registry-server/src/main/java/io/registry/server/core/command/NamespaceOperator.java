@@ -142,6 +142,7 @@ public final class NamespaceOperator {
     private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
         checkNone(id, instances(id), "instance", "instances");
         checkNone(id, id.isEmpty() ? 0 : entries(id), "configuration entry", "configuration entries");
+        checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         return find(id) == null
                 ? CompletableFuture.completedFuture(null)
                 : log.propose(new PersistentCommand.RemoveNamespace(id)).thenAccept(result -> {});

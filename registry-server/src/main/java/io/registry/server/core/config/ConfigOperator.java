@@ -8,8 +8,11 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +49,7 @@ public final class ConfigOperator {
     private final Encryption encryption;
     private final HistoryOperator history;
     private final ImportedHistory imported;
+    private final GrayOperator gray;
 
     /**
      * An entry as submitted, before validation. Apart from the text, a null component keeps what is stored.
@@ -73,6 +78,10 @@ public final class ConfigOperator {
             this(text, type, encryptedDataKey, application, description, tags, "");
         }
 
+        Draft withType(String otherType) {
+            return new Draft(text, otherType, encryptedDataKey, application, description, tags, message);
+        }
+
         Draft withText(String otherText, String dataKey) {
             return new Draft(otherText, type, dataKey, application, description, tags, message);
         }
@@ -81,7 +90,7 @@ public final class ConfigOperator {
     /** A change that another registry has recorded; see {@link ConfigVersion}. */
     public record PastVersion(ConfigVersion.Change change, Draft content, String user, String address, long atMillis) {}
 
-    /** The most bytes of one text, and the most entries. Concurrent writes can exceed the latter by their number. */
+    /** The most bytes of one text, and the most entries and gray releases. Concurrent writes can exceed the latter by their number. */
     public record Limits(int textBytes, int entries, HistoryOperator.Limits history) {
 
         void checkRoom(int present, int more) {
@@ -140,6 +149,7 @@ public final class ConfigOperator {
         this.encryption = new Encryption(cipherAes, limits.textBytes());
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits);
         this.imported = new ImportedHistory(store, log);
+        this.gray = new GrayOperator(store, log, this);
     }
 
     public int textBytesMax() {
@@ -160,20 +170,49 @@ public final class ConfigOperator {
         return history;
     }
 
+    public GrayOperator gray() {
+        return gray;
+    }
+
     /**
-     * Returns an entry, or null if it does not exist in the cluster.
+     * Returns the plain text of an entry, or null if it does not exist in the cluster.
      *
      * @throws RegistryException {@code NO_LEADER} if it is absent and this member has not caught up: a false "not
      *     found" would make clients delete their cached copy
      */
     public @Nullable ConfigEntry get(ConfigKey key) {
-        ConfigEntry entry = store.state().configuration().get(key);
-        if (entry == null) {
+        return find(key, ConfigTexts::plain);
+    }
+
+    /** Like {@link #get}, for the text that a client gets. */
+    public ConfigTexts.@Nullable Served serve(ConfigKey key, GrayClient client) {
+        return find(key, texts -> texts.pick(client));
+    }
+
+    /** Like {@link #get}, for a gray release. */
+    public @Nullable GrayRelease release(ConfigKey key, String name) {
+        return find(key, texts -> texts.gray().named(name));
+    }
+
+    /** Returns all texts of an entry. Throws {@code NO_LEADER} if this member has not caught up. */
+    public ConfigTexts texts(ConfigKey key) {
+        checkComplete("the gray releases of " + key);
+        return store.state().texts(key);
+    }
+
+    private <T> @Nullable T find(ConfigKey key, Function<ConfigTexts, @Nullable T> part) {
+        T found = part.apply(store.state().texts(key));
+        if (found == null) {
             checkComplete(key.toString());
             // The member may have caught up since the first read.
-            return store.state().configuration().get(key);
+            return part.apply(store.state().texts(key));
         }
-        return entry;
+        return found;
+    }
+
+    private @Nullable ConfigEntry picked(ConfigKey key, GrayClient client) {
+        ConfigTexts.Served served = store.state().texts(key).pick(client);
+        return served == null ? null : served.entry();
     }
 
     /** Returns whether this member has caught up with the Raft log. */
@@ -227,13 +266,13 @@ public final class ConfigOperator {
     }
 
     /** Returns a client's MD5, or the entry's if the client has the present text in decrypted form. */
-    public String storedMd5(ConfigKey key, String md5) {
-        ConfigEntry entry = store.state().configuration().get(key);
+    public String storedMd5(ConfigKey key, GrayClient client, String md5) {
+        ConfigEntry entry = picked(key, client);
         return entry != null && encryption.md5(key, entry).equals(md5) ? entry.md5() : md5;
     }
 
-    public Copy compare(ConfigKey key, @Nullable String md5) {
-        ConfigEntry entry = store.state().configuration().get(key);
+    public Copy compare(ConfigKey key, GrayClient client, @Nullable String md5) {
+        ConfigEntry entry = picked(key, client);
         if ((entry == null ? "" : entry.md5()).equals(md5)
                 || entry != null && encryption.md5(key, entry).equals(md5)) {
             return Copy.CURRENT;
@@ -340,8 +379,11 @@ public final class ConfigOperator {
     }
 
     private ConfigEdit checked(ConfigKey key, Draft draft, String defaultApplication) {
+        return checked(key, draft, store.state().configuration().get(key), defaultApplication);
+    }
+
+    ConfigEdit checked(ConfigKey key, Draft draft, @Nullable ConfigEntry before, String defaultApplication) {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
-        ConfigEntry before = store.state().configuration().get(key);
         ConfigEdit edit = drafts.edit(encryption.encrypt(key, draft, before), defaultApplication);
         if (edit.encryptedDataKey().isEmpty()) {
             textCheck.check(key, edit.typeAfter(before), edit.text());
@@ -349,9 +391,19 @@ public final class ConfigOperator {
         return edit;
     }
 
+    /** Runs a write once a stored text has passed the check of a publication. Does not block. */
+    <T> CompletionStage<T> whenWellFormed(ConfigKey key, ConfigEntry entry, Supplier<CompletionStage<T>> write) {
+        return textCheck.offload(entry.text().length(), () -> {
+            if (entry.encryptedDataKey().isEmpty()) {
+                textCheck.check(key, entry.type(), entry.text());
+            }
+            return write.get();
+        });
+    }
+
     /** Throws {@code OVER_LIMIT} if so many new entries would be too many. */
     public void checkRoom(int more) {
-        limits.checkRoom(store.state().configuration().size(), more);
+        limits.checkRoom(store.state().textCount(), more);
     }
 
     /** Returns the type that a name or file extension stands for, in any case; null if it is unknown. */
@@ -378,7 +430,7 @@ public final class ConfigOperator {
     }
 
     /**
-     * Removes an entry if it exists. While a member is too old for a compare-and-set, a concurrent write can go unnoticed.
+     * Removes an entry with its gray releases. While a member is too old for a compare-and-set, a concurrent write can go unnoticed.
      *
      * @param expectedMd5 that of the present text; empty for an unconditional write
      * @param message as in a {@link Draft}
@@ -394,11 +446,13 @@ public final class ConfigOperator {
                     .thenAccept(result -> {});
         }
         return log.<@Nullable Void>whenCurrent(() -> {
-            ConfigEntry entry = store.state().configuration().get(key);
-            if (entry == null) {
+            ConfigTexts texts = store.state().texts(key);
+            if (texts.isAbsent()) {
                 return CompletableFuture.<@Nullable Void>completedFuture(null);
             }
-            checkNoConflict(entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
+            ConfigEntry entry = texts.plain();
+            checkNoConflict(
+                    entry == null || entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
             PersistentCommand conditional =
                     new PersistentCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin, message));
             return conditional.featureLevel() <= log.featureLevel() || !message.isEmpty()

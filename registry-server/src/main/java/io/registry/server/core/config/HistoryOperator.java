@@ -5,7 +5,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.HistoryRules;
@@ -18,14 +17,15 @@ import io.registry.server.core.persistent.Stamp;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +79,7 @@ public final class HistoryOperator {
         return versions;
     }
 
-    /** Returns the latest version of an entry that this member has, or null. */
+    /** Returns the latest version of an entry's plain text that this member has, or null. */
     public @Nullable ConfigVersion newest(ConfigKey key) {
         return store.state().history().newest(key);
     }
@@ -116,8 +116,15 @@ public final class HistoryOperator {
         ConfigNames.key(key.namespace(), key.group(), key.dataId());
         // The limits are checked against the version, so this member must have it.
         return log.whenCurrent(() -> {
-                    Map<ConfigKey, ConfigEntry> entries = store.state().configuration();
-                    limits.checkRoom(entries.size(), entries.containsKey(key) ? 0 : 1);
+                    PersistentState state = store.state();
+                    ConfigVersion version = state.history().version(versionId);
+                    if (version != null && version.key().equals(key) && version.gray() != null) {
+                        throw Drafts.invalid(
+                                "version",
+                                versionId + " of the gray release " + version.grayName(),
+                                "one of the plain text; only a promotion gives a gray text to everybody");
+                    }
+                    limits.checkRoom(state.textCount(), state.configuration().containsKey(key) ? 0 : 1);
                     return log.propose(
                             new PersistentCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin, message)));
                 })
@@ -151,6 +158,17 @@ public final class HistoryOperator {
         return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), HistoryRules.of(log));
     }
 
+    /** Counts the gray releases that a rewind leaves in force. */
+    public long grayReleasesAfter(Rewind plan) {
+        Set<ConfigKey> deleted = plan.steps().stream()
+                .filter(step -> step.action() == Rewind.Action.DELETE)
+                .map(Rewind.Step::key)
+                .collect(Collectors.toSet());
+        return store.state().gray().within(plan.namespace()).stream()
+                .filter(each -> !deleted.contains(each.getKey()))
+                .count();
+    }
+
     /**
      * Takes a namespace back to a point in time, in one command.
      *
@@ -176,9 +194,7 @@ public final class HistoryOperator {
                         "history of namespace " + plan.namespace() + ": incomplete at " + atMillis
                                 + " (expected: a later time, or evenIfIncomplete=true)");
             }
-            limits.checkRoom(
-                    state.configuration().size(),
-                    count(plan, Rewind.Action.RESTORE) - count(plan, Rewind.Action.DELETE));
+            limits.checkRoom(state.textCount(), count(plan, Rewind.Action.RESTORE) - count(plan, Rewind.Action.DELETE));
             return plan;
         });
     }

@@ -106,6 +106,7 @@ public record Problem(
         MIRROR_LINK("mirror-link"),
         MIRROR_DIFFERS("mirror-differs"),
         DNS_CLASH("dns-clash"),
+        GRAY_RELEASE("gray-release"),
         SWITCHED_OFF("switched-off"),
         REFUSED("refused"),
         OWN_MISTAKES("own-mistakes"),

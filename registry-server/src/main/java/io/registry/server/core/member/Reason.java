@@ -227,6 +227,11 @@ public enum Reason {
             Kind.SWITCHED_OFF,
             "An operator has set the status of a member to {status}, so it rejects clients.",
             "Undo it with PUT /nacos/v1/ns/operator/switches?{subject}."),
+    GRAY_RELEASE_OLD(
+            Kind.GRAY_RELEASE,
+            "The gray release {grayName} of {dataId} in {groupName} began {days} days ago. Its clients do not get edits of the entry.",
+            "Promote it or stop it, with the command config gray.",
+            "Open the entry, and promote or stop the release."),
     PUSHES_OFF(
             Kind.SWITCHED_OFF,
             "An operator has switched off pushes: consumers receive changes late.",

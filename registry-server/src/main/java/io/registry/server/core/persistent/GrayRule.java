@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
 import io.registry.server.codec.Sha256;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.ip.IpAddresses;
 import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
@@ -50,6 +51,8 @@ public final class GrayRule implements Comparable<GrayRule> {
             .thenComparing(rule -> rule.tag() == null)
             .thenComparing(GrayRule::kind)
             .thenComparing(GrayRule::name);
+
+    private static final int BRIEF_MAX = 200;
 
     private interface Matcher {
         boolean matches(ConfigKey key, GrayClient client);
@@ -158,8 +161,13 @@ public final class GrayRule implements Comparable<GrayRule> {
         return Objects.hash(name, kind, expression);
     }
 
+    /** Returns the rule as the parameters that give it, with a long expression cut, for the audit log. */
+    public String brief() {
+        return "grayName=" + name + " " + kind.parameter() + "=" + UntrustedText.truncate(expression, BRIEF_MAX);
+    }
+
     @Override
     public String toString() {
-        return "grayName=" + name + " " + kind.parameter() + "=" + expression;
+        return "GrayRule[" + brief() + "]";
     }
 }

@@ -286,7 +286,9 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (event instanceof RegistryEvent.ConfigChanged changed) {
             Map<ClientId, Listener> ofKey = byKey.get(changed.change().key());
             if (ofKey != null) {
-                schedule(ofKey.values());
+                schedule(ofKey.values().stream()
+                        .filter(listener -> changed.change().reaches(listener.view.claims()))
+                        .toList());
             }
         }
     }

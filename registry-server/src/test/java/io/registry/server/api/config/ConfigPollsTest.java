@@ -7,6 +7,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.http.HttpCall;
@@ -134,7 +135,13 @@ class ConfigPollsTest {
 
         assertThat(polls.list(new ConfigKey("", "G", "a"), 1))
                 .isEqualTo(new ConfigListeners.Listing(
-                        2, List.of(new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.HTTP, ""))));
+                        2,
+                        List.of(new ConfigListenerView(
+                                "127.0.0.1",
+                                "shop",
+                                Origin.Protocol.HTTP,
+                                "",
+                                new GrayClient("127.0.0.1", Map.of(), "")))));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.persistent.PersistentCommand;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,8 @@ class ConfigListenersTest {
     }
 
     private static ConfigListenerView holding(String md5) {
-        return new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.GRPC, md5);
+        return new ConfigListenerView(
+                "127.0.0.1", "shop", Origin.Protocol.GRPC, md5, new GrayClient("127.0.0.1", Map.of(), ""));
     }
 
     private CoreFixture.Receiver listen(CoreFixture.Receiver client, String md5) {

@@ -20,6 +20,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.Selector;
@@ -168,7 +169,12 @@ class PushQueueTest {
                 client.client,
                 Map.of(
                         new ConfigListeners.Named(key, ""),
-                        new ConfigListenerView("127.0.0.1", "shop", Origin.Protocol.GRPC, "")));
+                        new ConfigListenerView(
+                                "127.0.0.1",
+                                "shop",
+                                Origin.Protocol.GRPC,
+                                "",
+                                new GrayClient("127.0.0.1", Map.of(), ""))));
         overdraw();
 
         run(POLL, BUSY, tick -> core.configListeners.notifyWhen(() -> true, client.client, List.of(key)));

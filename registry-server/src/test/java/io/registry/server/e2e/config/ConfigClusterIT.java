@@ -229,9 +229,9 @@ class ConfigClusterIT {
             ConfigPublishRequest     | "dataId":"bad/id","group":"G","content":"x"     | Param check invalid:Param 'dataId' is illegal, illegal characters should not appear in the param. It is bad/id
             ConfigPublishRequest     | "dataId":"refused","group":"G","content":" "    | content is blank :
             ConfigPublishRequest     | "dataId":"refused","group":"G"                  | content is blank : null
-            ConfigPublishRequest     | "dataId":"refused","group":"G","content":"x","additionMap":{"betaIps":"10.0.0.1"} | betaIps: given
-            ConfigPublishRequest     | "dataId":"refused","group":"G","content":"x","additionMap":{"tag":"t"}            | tag: given
-            ConfigRemoveRequest      | "dataId":"refused","group":"G","tag":"t"        | tag: given
+            ConfigPublishRequest     | "dataId":"refused","group":"G","content":"x","additionMap":{"betaIps":"10.0.0"} | betaIps: 10.0.0
+            ConfigPublishRequest     | "dataId":"refused","group":"G","content":"x","additionMap":{"tag":"t/"}         | tag: t/
+            ConfigRemoveRequest      | "dataId":"refused","group":"G","tag":"t/"       | tag: t/
             ConfigQueryRequest       | "dataId":"refused"                              | group: missing
             ConfigPublishRequest     | "dataId":{},"group":"G"                         | body of ConfigPublishRequest
             """)

@@ -340,7 +340,7 @@ class RequestCompatibilityTest {
         String entry = " /v1/cs/configs?group=G&dataId={s}";
         done("POST" + entry + "&content=kept");
 
-        assertThat(call("DELETE" + entry + "&beta=" + yes).statusCode()).isEqualTo(400);
+        assertThat(done("DELETE" + entry + "&beta=" + yes)).contains("stop beta ok");
 
         assertThat(done("GET" + entry)).isEqualTo("kept");
         done("DELETE" + entry);

@@ -1,0 +1,252 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.persistent.GrayRelease;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.query.Page;
+import io.registry.server.core.query.Paging;
+import io.registry.server.http.Access;
+import io.registry.server.http.GrayParams;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.PageBody;
+import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
+import io.registry.server.http.ParamGroup;
+import io.registry.server.http.Params;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.ResultBody;
+import io.registry.server.http.Routes;
+import io.registry.server.http.V1Result;
+import io.registry.server.http.Watch;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Gray releases: {@code /v3/admin/cs/config/gray}, and Nacos's calls that read and end a beta. */
+final class GrayRoutes {
+
+    private static final Param.Given<String> NAME = GrayParams.NAME.required();
+    private static final Param<String> CONTENT = Param.text("content", "The text. Absent, that of the release stays.")
+            .untrimmed();
+    private static final Param.Given<String> GRAY_MD5 = Param.text(
+                    "grayMd5",
+                    "Promotes the release only if its text has this MD5. With it, a repeated call succeeds too.")
+            .orElse("");
+    private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+
+    private static final Access READ = Access.discover(ConfigParams.ENTRY);
+    private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
+
+    private final ConfigCalls calls;
+    private final ConfigOperator configuration;
+    private final LongTexts longTexts;
+
+    GrayRoutes(ConfigCalls calls, LongTexts longTexts) {
+        this.calls = calls;
+        this.configuration = calls.configuration();
+        this.longTexts = longTexts;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/cs/config/gray", READ)
+                .get("", readOperation(), Watch.LOCAL)
+                .with(Access.discover(ConfigParams.ALL_ENTRIES))
+                .get("/list", listOperation(routes), Watch.LOCAL)
+                .with(WRITE)
+                .put("", putOperation())
+                .delete("", stopOperation())
+                .post("/promote", promoteOperation());
+        routes.under(ConfigRoutes.V3, READ)
+                .get("/beta", betaOperation())
+                .with(WRITE)
+                .delete("/beta", stopBetaOperation());
+    }
+
+    private Operation readOperation() {
+        return Operation.of(
+                        "Lists the gray releases of an entry with their texts. A client gets the first that matches it.",
+                        this::read)
+                .params(ConfigParams.KEY, GrayParams.NAME, ConfigParams.CONSISTENT)
+                .returns(GrayRow[].class);
+    }
+
+    private Response read(HttpCall call) {
+        ConfigParams.catchUpIfAsked(call, configuration);
+        ConfigTexts texts = configuration.texts(call.params().get(ConfigParams.KEY));
+        String name = call.params().get(GrayParams.NAME);
+        List<GrayRelease> releases = texts.gray().all().stream()
+                .filter(each -> name == null || each.name().equals(name))
+                .toList();
+        long chars = releases.stream()
+                .mapToLong(each -> each.entry().text().length())
+                .sum();
+        if (releases.size() > 1 && chars > PageBody.BYTES_MAX) {
+            throw GrayParams.NAME.refusal(
+                    "missing", "that of one release, since together they have " + chars + " characters");
+        }
+        return longTexts.encode(
+                chars,
+                () -> RecordJson.success(
+                        releases.stream().map(each -> row(texts, each)).toList()));
+    }
+
+    private GrayRow row(ConfigTexts texts, GrayRelease release) {
+        return GrayRow.of(
+                texts.key(), release, texts.plain(), configuration.encryption().text(texts.key(), release.entry()));
+    }
+
+    private Operation listOperation(Routes routes) {
+        return Operation.of("Lists the gray releases of a namespace, without their texts.", routes.limited(this::list))
+                .params(ConfigParams.NAMESPACE, PAGING)
+                .returns(Page.class, GrayRow.class);
+    }
+
+    private Response list(HttpCall call) {
+        var releases = configuration.gray().within(call.params().get(ConfigParams.NAMESPACE));
+        return ResultBody.success(PageBody.write(
+                call.params().get(PAGING).of(releases),
+                (each, body) -> body.rawValue(RecordJson.bytes(
+                        GrayRow.of(each.getKey(), each.getValue(), configuration.get(each.getKey()), null)))));
+    }
+
+    private Operation putOperation() {
+        return Operation.of(
+                        "Starts a gray release, or changes its rule or text. casMd5 is that of the release; a conflict has status 409.",
+                        RollbackRoutes.withConflicts(this::put))
+                .params(ConfigParams.KEY, NAME, CONTENT, GrayParams.RULE)
+                .params(ConfigCalls.TYPE, ConfigCalls.DATA_KEY, ConfigCalls.CONDITION, ConfigCalls.MESSAGE)
+                .carrying(configuration.textBytesMax())
+                .returns(Boolean.class);
+    }
+
+    private Response put(HttpCall call) {
+        Params params = call.params();
+        ConfigKey key = params.get(ConfigParams.KEY);
+        String name = params.get(NAME);
+        GrayRule rule = params.get(GrayParams.RULE).orElse(null);
+        String text = params.get(CONTENT);
+        if (text == null) {
+            params.refuse("none without content", ConfigCalls.TYPE, ConfigCalls.DATA_KEY);
+        }
+        if (rule == null && (text == null || !exists(call, key, name))) {
+            throw new RegistryException(
+                    ErrorCode.MISSING_PARAMETER, "addresses, labels or percent: missing (expected: one of them)");
+        }
+        var draft = new ConfigOperator.Draft(
+                text,
+                params.get(ConfigCalls.TYPE),
+                params.get(ConfigCalls.DATA_KEY),
+                null,
+                null,
+                null,
+                params.get(ConfigCalls.MESSAGE));
+        try {
+            return await(
+                    call,
+                    rule == null ? "grayName=" + name : rule.brief(),
+                    configuration.gray().publish(call.origin(), key, name, rule, draft, ConfigCalls.casMd5(call)));
+        } catch (RegistryException e) {
+            throw ConfigCalls.coded(call, e);
+        }
+    }
+
+    private boolean exists(HttpCall call, ConfigKey key, String name) {
+        call.await(configuration.catchUp());
+        return configuration.release(key, name) != null;
+    }
+
+    private Operation stopOperation() {
+        return Operation.of(
+                        "Stops a gray release, so that its clients go back. casMd5 is that of the release; a conflict has status 409.",
+                        RollbackRoutes.withConflicts(this::stop))
+                .params(ConfigParams.KEY, NAME, ConfigCalls.CONDITION, ConfigCalls.MESSAGE)
+                .returns(Boolean.class);
+    }
+
+    private Response stop(HttpCall call) {
+        Params params = call.params();
+        String name = params.get(NAME);
+        return await(
+                call,
+                "grayName=" + name,
+                configuration
+                        .gray()
+                        .stop(
+                                call.origin(),
+                                params.get(ConfigParams.KEY),
+                                name,
+                                ConfigCalls.casMd5(call),
+                                params.get(ConfigCalls.MESSAGE)));
+    }
+
+    private Operation promoteOperation() {
+        return Operation.of(
+                        "Makes the text of a gray release the plain one, and ends the release. A conflict has status 409.",
+                        RollbackRoutes.withConflicts(this::promote))
+                .params(ConfigParams.KEY, NAME, GRAY_MD5, ConfigCalls.MESSAGE)
+                .params(RollbackRoutes.CONDITION)
+                .returns(Boolean.class);
+    }
+
+    private Response promote(HttpCall call) {
+        Params params = call.params();
+        String name = params.get(NAME);
+        return await(
+                call,
+                "grayName=" + name,
+                configuration
+                        .gray()
+                        .promote(
+                                call.origin(),
+                                params.get(ConfigParams.KEY),
+                                name,
+                                params.get(GRAY_MD5),
+                                RollbackRoutes.expectedMd5(call),
+                                params.get(ConfigCalls.MESSAGE)));
+    }
+
+    private Response await(HttpCall call, String release, CompletionStage<@Nullable Void> write) {
+        call.await(calls.audited(call, call.params().get(ConfigParams.KEY) + " " + release, write));
+        return EntryOperations.TRUE;
+    }
+
+    private Operation betaOperation() {
+        return Operation.of(
+                        "Returns the gray release named beta, or code 20004 if there is none.",
+                        call -> beta(
+                                call,
+                                row -> row == null
+                                        ? ResultBody.error(404, ResultBody.Code.NOT_FOUND, "Config is not in beta.")
+                                        : RecordJson.success(row)))
+                .params(ConfigParams.KEY)
+                .returns(GrayRow.class);
+    }
+
+    Response betaV1(HttpCall call) {
+        return beta(call, row -> RecordJson.bare(new V1Result<>(200, "query beta ok", row)));
+    }
+
+    private Response beta(HttpCall call, Function<@Nullable GrayRow, Response> response) {
+        ConfigTexts texts = configuration.texts(call.params().get(ConfigParams.KEY));
+        GrayRelease beta = texts.gray().named(GrayRule.BETA);
+        return beta == null
+                ? response.apply(null)
+                : longTexts.encode(beta.entry().text().length(), () -> response.apply(row(texts, beta)));
+    }
+
+    private Operation stopBetaOperation() {
+        return Operation.of("Stops the gray release named beta, if there is one.", call -> {
+                    calls.stopBeta(call);
+                    return EntryOperations.TRUE;
+                })
+                .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.MESSAGE)
+                .returns(Boolean.class);
+    }
+}

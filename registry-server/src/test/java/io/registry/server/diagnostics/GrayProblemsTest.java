@@ -1,0 +1,53 @@
+package io.registry.server.diagnostics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.persistent.ConfigEdit;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.Stamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GrayProblemsTest {
+
+    private static final ConfigKey KEY = new ConfigKey("dev", "G", "a");
+    private static final long WEEK = Duration.ofDays(7).toMillis();
+
+    private final PersistentStore store = new PersistentStore();
+
+    @Test
+    void aReleaseIsAProblemFromAWeekAfterItsBeginningUntilItEnds() {
+        release("5", 1);
+        release("50", WEEK);
+
+        assertThat(problems(WEEK)).isEmpty();
+        assertThat(problems(WEEK + 2))
+                .extracting(Problem::text)
+                .containsExactly(
+                        "The gray release x of a in G began 7 days ago. Its clients do not get edits of the entry.");
+        store.apply(new PersistentCommand.StopGray(KEY, "x", null, stamp(WEEK + 3)));
+        assertThat(problems(3 * WEEK)).isEmpty();
+    }
+
+    private void release(String percent, long atMillis) {
+        var edit = new ConfigEdit("text", "md5", null, "", null, "", null, null);
+        var rule = new GrayRule("x", GrayRule.Kind.PERCENT, percent);
+        store.apply(new PersistentCommand.PublishGray(KEY, "x", rule, edit, null, stamp(atMillis)));
+    }
+
+    private static Stamp stamp(long atMillis) {
+        return new Stamp("", "", atMillis, atMillis, 10, 100_000);
+    }
+
+    private List<Problem> problems(long nowMillis) {
+        List<Problem> found = new ArrayList<>();
+        new GrayProblems(store, () -> nowMillis).collect(found::add);
+        return found;
+    }
+}
