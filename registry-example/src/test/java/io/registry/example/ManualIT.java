@@ -39,6 +39,7 @@ class ManualIT {
                 "docs/nacos-clients.md",
                 "docs/spring-boot.md",
                 "docs/operations.md",
+                "docs/traffic.md",
                 "docs/command-line.md",
                 "docs/secrets.md"
             })

@@ -230,6 +230,8 @@ export default {
   'reason.drained': 'is not shown: its address is drained.',
   'reason.overridden': 'is not shown: an operator has disabled it.',
   'reason.disabled': 'is not shown: it registered as disabled.',
+  'reason.other-zone': 'is not shown: the traffic rule keeps the consumer in its own zone.',
+  'reason.warming': 'is shown with a lower weight: the traffic rule lets it warm up.',
   'reason.other-cluster': 'is not shown: the consumer asks only for other clusters.',
   'reason.behind': 'is in the list, but this consumer has not acknowledged that.',
   'reason.protected': 'is unhealthy, but shown as healthy: the protection threshold is reached.',

@@ -9,6 +9,7 @@ export default {
   'problem.backup': 'Scheduled backups fail',
   'problem.other-cluster': 'Server of another cluster',
   'problem.service-down': 'Service down',
+  'problem.zone-spills': 'Zone spills over',
   'problem.member-down': 'Member down',
   'problem.member-older': 'Member on an older version',
   'problem.members-differ': 'Members differ',
@@ -65,6 +66,10 @@ export default {
   'text.no-instances': '{service} has lost all its instances. Subscriptions: {count}.',
   'advice.no-instances':
     'Start its providers; its history shows why they left. If it is retired, open the service and delete it.',
+  'text.zone-spills':
+    'Zone {zone} is too small for the traffic rule of {service}, so its consumers call other zones. Instances that can be called there: {count}.',
+  'advice.zone-spills':
+    'Start instances in that zone. If it is meant to be small, lower minInstances or minPercent in the rule.',
   'text.none-healthy': 'No instance of {service} is healthy. Subscriptions: {count}.',
   'advice.none-healthy': 'Check that its providers are running, and the network between them and the registry.',
   'text.out-of-traffic':

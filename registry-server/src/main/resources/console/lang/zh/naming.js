@@ -219,6 +219,8 @@ export default {
   'reason.drained': '不可见：其地址已被摘流。',
   'reason.overridden': '不可见：已被运维下线。',
   'reason.disabled': '不可见：注册时即为下线状态。',
+  'reason.other-zone': '不可见：流量规则让消费者只调用本可用区。',
+  'reason.warming': '可见，但权重较低：正在按流量规则预热。',
   'reason.other-cluster': '不可见：消费者只订阅了其他集群。',
   'reason.behind': '已在列表中，但该消费者尚未确认。',
   'reason.protected': '不健康，但因触发保护阈值而显示为健康。',

@@ -36,6 +36,7 @@ import io.registry.server.settings.RegistryProperties;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.storage.Restore;
+import io.registry.server.traffic.TrafficFeature;
 import io.registry.server.udp.UdpFeature;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
@@ -117,6 +118,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                         udp.subscriptions(),
                         subscribers,
                         properties.grpcConfig().transport().compressLists()),
+                new TrafficFeature(context),
                 new EurekaFeature(context, Math::random, heap.allInstances()),
                 monitoring(context, base, diagnostics, subscribers, state.pushMetrics()),
                 new MirrorFeature(context, properties.mirror(), properties.massLoss(), heap.mirrorLists()),

@@ -7,7 +7,10 @@ import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.SubscriptionState;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.service.PastView;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.SearchTerms;
 import java.util.Collection;
@@ -15,6 +18,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +67,7 @@ final class Consumers {
      *
      * @param ip the socket's address
      * @param clientIp the address that the client declares, if any: untrusted text, for display and search only
+     * @param zone the consumer's, if the service has a traffic rule; {@code *} if it asks for all, empty if it has none
      */
     record Row(
             ServiceName service,
@@ -78,13 +83,24 @@ final class Consumers {
             long sentRevision,
             long acknowledgedRevision,
             @Nullable Long behindSeconds,
-            @Nullable Boolean holds) {}
+            @Nullable Boolean holds,
+            @Nullable String zone) {}
 
     record Found(int behind, Page<Row> consumers) {}
 
     record Merged(Found found, List<String> unreachable) {}
 
     private record Part(int total, int behind, List<Row> first) {}
+
+    /** The enabled instances at an address in one revision. */
+    private record Listed(ServiceView view, List<Instance> instances) {
+
+        boolean shownTo(SubscriptionState state) {
+            return instances.stream()
+                    .anyMatch(each -> admits(state.clusters(), each.cluster())
+                            && view.shows(each, view.onlyZone(Selection.of(state.clusters(), state.viewer()))));
+        }
+    }
 
     private record Applications(List<String> names) {}
 
@@ -191,8 +207,8 @@ final class Consumers {
         private final Comparator<Row> order;
         private final Queue<Row> first;
 
-        /** By revision, which is unique across services: the clusters that listed the address. */
-        private final Map<Long, List<String>> listedIn = new HashMap<>();
+        /** By revision, which is unique across services. */
+        private final Map<Long, Listed> listedIn = new HashMap<>();
 
         private int total;
         private int behind;
@@ -241,13 +257,24 @@ final class Consumers {
                     state.sentRevision(),
                     state.acknowledged().revision(),
                     current ? null : TimeUnit.NANOSECONDS.toSeconds(lag),
-                    holds);
+                    holds,
+                    zone(state));
             if (first.size() < depth) {
                 first.add(row);
             } else if (order.compare(row, first.element()) < 0) {
                 first.remove();
                 first.add(row);
             }
+        }
+
+        private @Nullable String zone(SubscriptionState state) {
+            ServiceManager services = core.local().services();
+            if (!services.traffic().ruleInForce(state.service()).changesLists()) {
+                return null;
+            }
+            return state.viewer().seesWhole()
+                    ? Viewer.WHOLE_ZONE
+                    : Objects.requireNonNullElse(state.viewer().zone(services.zones()), "");
         }
 
         private boolean selects(SubscriptionState state, Identity who) {
@@ -272,18 +299,18 @@ final class Consumers {
         }
 
         private @Nullable Boolean lists(PastView past, SubscriptionState state, Address address) {
-            List<String> clusters = listedIn.computeIfAbsent(past.revision(), revision -> {
+            Listed listed = listedIn.computeIfAbsent(past.revision(), revision -> {
                 ServiceView latest = core.local().services().viewOrAbsent(state.service());
                 ServiceView view = latest.revision() == revision ? latest : past.view(state.service());
                 return view == null
                         ? null
-                        : view.instances().stream()
-                                .filter(each -> each.enabled() && address.matches(each))
-                                .map(Instance::cluster)
-                                .distinct()
-                                .toList();
+                        : new Listed(
+                                view,
+                                view.instances().stream()
+                                        .filter(each -> each.enabled() && address.matches(each))
+                                        .toList());
             });
-            return clusters == null ? null : clusters.stream().anyMatch(each -> admits(state.clusters(), each));
+            return listed == null ? null : listed.shownTo(state);
         }
     }
 }

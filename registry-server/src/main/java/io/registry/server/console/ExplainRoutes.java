@@ -1,12 +1,16 @@
 package io.registry.server.console;
 
+import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -45,6 +49,7 @@ final class ExplainRoutes {
         OVERRIDDEN(false, "%s is not shown, because an operator's override disables it."),
         DISABLED(false, "%s is not shown, because it registered as disabled."),
         OTHER_CLUSTER(false, "%s is not shown, because the consumer asks only for other clusters."),
+        OTHER_ZONE(false, "%s is not shown, because the traffic rule keeps this consumer in its own zone."),
         BEHIND(false, "%s is listed, but this consumer may lack it, because it has not acknowledged the latest push."),
         PROTECTED(
                 true,
@@ -52,6 +57,7 @@ final class ExplainRoutes {
         UNHEALTHY(true, "%s is shown as unhealthy, so clients do not choose it."),
         NO_WEIGHT(true, "%s is shown with weight 0, so clients do not choose it."),
         HELD(true, "%s is lost but still shown, because mass-loss protection retains it."),
+        WARMING(true, "%s is shown with a lower weight, because the traffic rule lets it warm up."),
         SERVING(true, "%s is shown, because it is registered, enabled and healthy.");
 
         private final boolean shown;
@@ -80,6 +86,8 @@ final class ExplainRoutes {
                     "clusters",
                     "The clusters that the consumer asks for, separated by commas. Those of its subscription take precedence.")
             .orElse("");
+    private static final Param<String> ZONE = Param.text(
+            "zone", "The consumer's zone, if not that of its address. That of its subscription takes precedence.");
     private static final Param<String> USER =
             Param.text("user", "The user that the consumer logs in as. Only the administrator may ask this.");
 
@@ -106,7 +114,7 @@ final class ExplainRoutes {
         return Operation.of(
                         "Explains why a consumer is or is not shown an instance.",
                         routes.limitedAcrossMembers(this::explain))
-                .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, USER)
+                .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, ZONE, USER)
                 .returns(Explanation.class);
     }
 
@@ -127,13 +135,16 @@ final class ExplainRoutes {
                     .orElse(null);
             unreachable = found.unreachable();
         }
-        String clusters = subscription == null ? params.get(CLUSTERS) : subscription.clusters();
+        Selection selection = subscription == null
+                ? Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer))
+                : Selection.of(subscription.clusters(), Viewer.of(subscription.zone(), subscription.ip()));
+        ServiceView view = services.viewOrAbsent(service);
         // The address may be registered in several clusters; the one that comes closest to serving decides.
         InstanceRows.Row instance = instances.of(service).stream()
                 .filter(row -> row.ip().equals(address.ip()) && row.port() == address.port())
-                .max(Comparator.comparing(row -> listed(row, clusters)))
+                .max(Comparator.comparing(row -> listed(row, view, selection)))
                 .orElse(null);
-        Reason reason = instance == null ? Reason.NOT_REGISTERED : listed(instance, clusters);
+        Reason reason = instance == null ? Reason.NOT_REGISTERED : listed(instance, view, selection);
         String user = params.get(USER);
         if (user != null
                 && policy.clientsMustLogIn()
@@ -145,13 +156,36 @@ final class ExplainRoutes {
         }
         String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
         String text = reason.text.formatted(address.ip() + ":" + address.port());
+        if (instance != null) {
+            text += rule(reason, instance, view, selection);
+        }
         if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
             text += " It is a copy: the instance is registered on the other side of a mirror.";
         }
         return RecordJson.success(new Explanation(reason.shown, name, text, instance, subscription), unreachable);
     }
 
-    private Reason listed(InstanceRows.Row row, String clusters) {
+    /** Returns the sentence that names the traffic rule and its effect, or nothing if the rule is not the reason. */
+    private String rule(Reason reason, InstanceRows.Row row, ServiceView view, Selection selection) {
+        ServiceKey scope = services.traffic().scopeInForce(view.key());
+        Instance instance = view.instance(row.ip(), row.port(), row.clusterName());
+        if (scope == null || instance == null) {
+            return "";
+        }
+        String name = Traffic.isDefault(scope) ? " The namespace's default rule" : " The service's rule";
+        return switch (reason) {
+            case OTHER_ZONE ->
+                name + " has nearby=true, the instance is in zone "
+                        + services.zones().of(instance) + ", and zone " + view.onlyZone(selection)
+                        + " is large enough.";
+            case WARMING ->
+                name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and the weight is now "
+                        + view.warmed(instance).weight() + " of " + instance.weight() + ".";
+            default -> "";
+        };
+    }
+
+    private static Reason listed(InstanceRows.Row row, ServiceView view, Selection selection) {
         return switch (row.state()) {
             case GONE -> Reason.GONE;
             case HIDDEN -> Reason.HIDDEN;
@@ -159,23 +193,31 @@ final class ExplainRoutes {
             case DISABLED ->
                 row.registered() != null && !row.registered().enabled() ? Reason.DISABLED : Reason.OVERRIDDEN;
             case HELD, UNHEALTHY, SERVING ->
-                Consumers.admits(clusters, row.clusterName()) ? usable(row, clusters) : Reason.OTHER_CLUSTER;
+                Consumers.admits(selection.clusters(), row.clusterName())
+                        ? usable(row, view, selection)
+                        : Reason.OTHER_CLUSTER;
         };
     }
 
-    private Reason usable(InstanceRows.Row row, String clusters) {
+    private static Reason usable(InstanceRows.Row row, ServiceView view, Selection selection) {
+        Instance instance = view.instance(row.ip(), row.port(), row.clusterName());
+        if (instance != null && !view.shows(instance, view.onlyZone(selection))) {
+            return Reason.OTHER_ZONE;
+        }
         InstanceRows.Settings shown = Objects.requireNonNull(row.shown());
         if (!shown.healthy()) {
-            return services.viewOrAbsent(row.service().key())
-                            .payload(Selection.of(clusters))
-                            .reachProtectionThreshold()
-                    ? Reason.PROTECTED
-                    : Reason.UNHEALTHY;
+            return view.payload(selection).reachProtectionThreshold() ? Reason.PROTECTED : Reason.UNHEALTHY;
         }
         if (shown.weight() == 0) {
             return Reason.NO_WEIGHT;
         }
-        return row.state() == InstanceRows.State.HELD ? Reason.HELD : Reason.SERVING;
+        if (row.state() == InstanceRows.State.HELD) {
+            return Reason.HELD;
+        }
+        boolean warming = instance != null
+                && !selection.viewer().seesWhole()
+                && view.warmed(instance).weight() < instance.weight();
+        return warming ? Reason.WARMING : Reason.SERVING;
     }
 
     private static Reason delivered(Reason listed, Consumers.@Nullable Row subscription) {

@@ -23,6 +23,7 @@ import io.registry.server.core.command.ResponsibleRouter;
 import io.registry.server.core.command.ServiceOperator;
 import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.command.SwitchOperator;
+import io.registry.server.core.command.TrafficOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.Members;
@@ -134,6 +135,7 @@ public record Core(
                 new ServiceOperator(services, local.store(), log, local.origins(), limits, outages),
                 overrides,
                 new DrainOperator(services, catalog, log, local.clock()),
+                new TrafficOperator(local.store(), log),
                 new MassLossOperator(loop, local.protection()),
                 new NamespaceOperator(log, local.store(), services),
                 new SwitchOperator(log, local.switches()),

@@ -53,6 +53,7 @@ public record LocalState(
         PersistentStore store = new PersistentStore();
         Switches switches = new Switches(store);
         MassLossProtection protection = new MassLossProtection(losses, loop, clock, events);
+        Readiness readiness = new Readiness(switches::overriddenServerStatus);
         return new LocalState(
                 loop,
                 clock,
@@ -60,9 +61,9 @@ public record LocalState(
                 origins,
                 store,
                 switches,
-                new Readiness(switches::overriddenServerStatus),
+                readiness,
                 protection,
-                new ServiceManager(events, clock, store, protection, origins),
+                new ServiceManager(events, loop, clock, store, protection, origins, readiness::isServing),
                 new HeartbeatMonitor(loop, clock),
                 new ReplicaListeners());
     }

@@ -89,15 +89,15 @@ final class Responder {
             return error(query, Result.REFUSED);
         }
         // Not NXDOMAIN, which resolvers would cache instead of asking another member.
-        return isReady.getAsBoolean() ? answer(query, question, transport) : error(query, Result.SERVFAIL);
+        return isReady.getAsBoolean() ? answer(query, question, from, transport) : error(query, Result.SERVFAIL);
     }
 
     private byte[] error(Query query, Result result) {
         return send(query, result, query.reply(result));
     }
 
-    private byte[] answer(Query query, Record question, Transport transport) {
-        Zone.Found found = zone.find(question.getName(), question.getType());
+    private byte[] answer(Query query, Record question, InetAddress from, Transport transport) {
+        Zone.Found found = zone.find(question.getName(), question.getType(), from);
         Result result = found == null ? Result.NXDOMAIN : found.answers().isEmpty() ? Result.NODATA : Result.ANSWER;
         Message reply = query.reply(result);
         reply.getHeader().setFlag(Flags.AA);

@@ -6,6 +6,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,10 @@ final class ServiceAnswers {
     private final ServiceView view;
     private final RecordFactory records;
 
-    /** By the name of the cluster; the empty name stands for all. */
-    private final Map<String, InstanceRecords> built = new ConcurrentHashMap<>(2);
+    /** The empty cluster stands for all. A query's zone is a defined one, so their number is bounded. */
+    private record Shown(String cluster, @Nullable String onlyZone) {}
+
+    private final Map<Shown, InstanceRecords> built = new ConcurrentHashMap<>(2);
 
     private volatile @Nullable Map<String, String> clustersByLabel;
 
@@ -38,20 +41,20 @@ final class ServiceAnswers {
         return view;
     }
 
-    InstanceRecords all() {
-        return of("");
+    InstanceRecords all(Viewer viewer) {
+        return of(Selection.of("", viewer));
     }
 
     /** Returns null unless a cluster with this label has instances. */
     @Nullable
-    InstanceRecords cluster(String label) {
+    InstanceRecords cluster(String label, Viewer viewer) {
         Map<String, String> clusters = clustersByLabel;
         if (clusters == null) {
             clusters = clusters();
             clustersByLabel = clusters;
         }
         String cluster = clusters.get(label);
-        return cluster == null ? null : of(cluster);
+        return cluster == null ? null : of(Selection.of(cluster, viewer));
     }
 
     /** Clusters that fold alike are not merged either. */
@@ -65,15 +68,16 @@ final class ServiceAnswers {
         return clusters;
     }
 
-    private InstanceRecords of(String cluster) {
-        InstanceRecords known = built.get(cluster);
-        return known != null ? known : built.computeIfAbsent(cluster, this::build);
+    private InstanceRecords of(Selection selection) {
+        Shown shown = new Shown(selection.clusters(), view.onlyZone(selection));
+        InstanceRecords known = built.get(shown);
+        return known != null ? known : built.computeIfAbsent(shown, any -> build(selection, shown.onlyZone()));
     }
 
     /** Filters afterwards, as Nacos's clients do: a list of only the healthy would bypass the protection threshold. */
-    private InstanceRecords build(String cluster) {
-        ServicePayload listed = view.payload(Selection.of(cluster));
-        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold());
+    private InstanceRecords build(Selection selection, @Nullable String onlyZone) {
+        ServicePayload listed = view.payload(selection);
+        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold(), onlyZone);
         List<Instance> callable = listed.snapshot().instances().stream()
                 .map(InstanceBytes::instance)
                 .filter(instance -> instance.healthy() && instance.weight() > 0)
@@ -83,12 +87,14 @@ final class ServiceAnswers {
     }
 
     /** The list has one instance for a host name and port, but each of Eureka's replicas there has its own IP address. */
-    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo) {
+    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo, @Nullable String onlyZone) {
         if (!view.ephemeral()) {
             return Map.of();
         }
         return view.eurekaInstances().stream()
                 .map(view::withOverrides)
+                .filter(replica -> view.shows(replica, onlyZone))
+                .map(view::warmed)
                 .filter(replica -> (replica.healthy() || unhealthyToo) && replica.enabled() && replica.weight() > 0)
                 .collect(Collectors.groupingBy(Instance::key));
     }

@@ -5,11 +5,14 @@ import static io.registry.server.dns.ServiceIndex.DEFAULT_GROUP;
 import static io.registry.server.dns.ServiceIndex.DEFAULT_NAMESPACE;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.service.Viewer;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
@@ -33,6 +36,7 @@ final class Zone {
     }
 
     private static final String TCP = "_tcp";
+    private static final Viewer NOWHERE = Viewer.of(null, "");
 
     /** 2^64 divided by the golden ratio. Its multiples spread evenly, so few draws already follow the weights. */
     private static final long GOLDEN_STEP = 0x9e37_79b9_7f4a_7c15L;
@@ -78,12 +82,12 @@ final class Zone {
 
     /** Looks up a name that the zone {@link #contains}. Returns null if it does not exist. */
     @Nullable
-    Found find(Name name, int type) {
-        Found found = lookUp(name, type);
+    Found find(Name name, int type, InetAddress from) {
+        Found found = lookUp(name, type, () -> Viewer.of(null, from.getHostAddress()));
         return found != null && type == Type.ANY ? Found.of(List.of(records.hinfo())) : found;
     }
 
-    private @Nullable Found lookUp(Name name, int type) {
+    private @Nullable Found lookUp(Name name, int type, Supplier<Viewer> asker) {
         int count = name.labels() - records.domain().labels();
         if (count == 0) {
             return apex(type);
@@ -97,7 +101,7 @@ final class Zone {
             Record address = records.spelled(labels[0]);
             return address.getType() == type ? Found.of(List.of(address)) : Found.NO_DATA;
         }
-        InstanceRecords instances = instances(labels);
+        InstanceRecords instances = instances(labels, asker);
         if (instances == null) {
             return prefix == 0 && isParent(labels) ? Found.NO_DATA : null;
         }
@@ -105,7 +109,10 @@ final class Zone {
             return new Found(instances.srv(), instances.targets());
         }
         if ((type == Type.A || type == Type.AAAA) && prefix == 0) {
-            return Found.of(addresses(instances, type));
+            List<Record> nearby = addresses(instances, type);
+            // The asker's zone may have addresses only of the other family, and a traffic rule never empties an answer.
+            InstanceRecords all = nearby.isEmpty() ? instances(labels, () -> NOWHERE) : null;
+            return Found.of(all == null ? nearby : addresses(all, type));
         }
         return Found.NO_DATA;
     }
@@ -138,7 +145,7 @@ final class Zone {
         return second.equals(ADDR) && RecordFactory.isAddress(first);
     }
 
-    private @Nullable InstanceRecords instances(String[] labels) {
+    private @Nullable InstanceRecords instances(String[] labels, Supplier<Viewer> asker) {
         String path = switch (labels.length) {
             case 1 -> ServiceIndex.path(DEFAULT_NAMESPACE, DEFAULT_GROUP, labels[0]);
             case 2 -> ServiceIndex.path(DEFAULT_NAMESPACE, labels[1], labels[0]);
@@ -150,7 +157,8 @@ final class Zone {
         if (service == null) {
             return null;
         }
-        return labels.length == 4 ? service.cluster(labels[0]) : service.all();
+        Viewer viewer = service.view().isRouted() ? asker.get() : NOWHERE;
+        return labels.length == 4 ? service.cluster(labels[0], viewer) : service.all(viewer);
     }
 
     private boolean isParent(String[] labels) {

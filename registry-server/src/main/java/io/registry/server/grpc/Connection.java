@@ -10,6 +10,8 @@ import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.MessageLimit;
+import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.Viewer;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +61,7 @@ final class Connection {
     private volatile String application = "";
     private volatile GrayClient claims = NO_CLAIMS;
     private volatile MessageLimit limit = BEFORE_SETUP;
+    private volatile Selection everything = Selection.ALL;
     private volatile Principal user = Principal.ANONYMOUS;
     private volatile long drainedNanos;
     private volatile boolean drained;
@@ -137,7 +140,15 @@ final class Connection {
                 details.clientIp().isBlank() ? details.remoteIp() : details.clientIp(),
                 details.labels(),
                 details.version());
+        everything = Selection.of("", Viewer.of(details.zone(), details.remoteIp()));
         limit = joinedLimit;
+    }
+
+    /** Returns what this client is shown of some clusters. Most subscriptions share one object. */
+    Selection selection(String clusters, boolean healthyOnly) {
+        return clusters.isEmpty() && !healthyOnly
+                ? everything
+                : new Selection(clusters, healthyOnly, everything.viewer());
     }
 
     /** Returns the largest message that the client receives. */

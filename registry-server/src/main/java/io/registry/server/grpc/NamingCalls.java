@@ -151,7 +151,8 @@ public final class NamingCalls {
     /** An unknown service has an empty list. */
     CompletionStage<OutboundEnvelope> query(Caller caller, ServiceQueryRequest request) {
         ServiceKey service = RequestChecks.service(request);
-        Selection selection = new Selection(RequestChecks.clusters(request.cluster()), request.healthyOnly());
+        Selection selection =
+                caller.connection().selection(RequestChecks.clusters(request.cluster()), request.healthyOnly());
         ServiceAnswer found = connections.query(caller.client(), service, selection);
         return CompletableFuture.completedFuture(
                 encode(caller, found, parts -> Answers.queryService(parts.head(), parts.hosts(), parts.tail())));
@@ -160,7 +161,7 @@ public final class NamingCalls {
     /** Cancelling an unknown subscription succeeds, because old clients swap the names in that request. */
     CompletionStage<OutboundEnvelope> subscribe(Caller caller, SubscribeServiceRequest request) {
         ServiceKey service = RequestChecks.service(request);
-        Selection selection = Selection.of(RequestChecks.clusters(request.clusters()));
+        Selection selection = caller.connection().selection(RequestChecks.clusters(request.clusters()), false);
         if (request.subscribe()) {
             return connections
                     .subscribe(caller.client(), service, selection)

@@ -3,10 +3,14 @@ package io.registry.server.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
@@ -36,6 +40,13 @@ public final class Meters {
     /** Declares a gauge with a text for the {@code HELP} line. */
     public void gauge(String name, String help, Supplier<Number> source) {
         Gauge.builder(name, source).description(help).register(registry);
+    }
+
+    /** Declares a gauge whose series come and go. The result takes the tags of all present ones, each of which shows 1. */
+    public Consumer<List<String[]>> flags(String name) {
+        MultiGauge gauge = MultiGauge.builder(name).register(registry);
+        return series -> gauge.register(
+                series.stream().map(tags -> MultiGauge.Row.of(Tags.of(tags), 1)).toList());
     }
 
     public void bytes(String name, Supplier<Number> source) {

@@ -1,9 +1,9 @@
 package io.registry.server.metrics;
 
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.outage.Outages;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Counts the services that are down, and gives the oldest a series each, so that an alert can name them. */
 public final class OutageMeters {
@@ -15,16 +15,17 @@ public final class OutageMeters {
 
     public static void bind(Outages outages, Meters meters) {
         meters.gauge("registry.services.down", () -> outages.current().size());
-        MultiGauge named = MultiGauge.builder("registry.service.down").register(meters.registry());
-        outages.onChange(() -> named.register(outages.current().keySet().stream()
+        Consumer<List<String[]>> named = meters.flags("registry.service.down");
+        outages.onChange(() -> named.accept(outages.current().keySet().stream()
                 .limit(SERIES_MAX)
-                .map(service -> MultiGauge.Row.of(tags(service), 1))
+                .map(OutageMeters::tags)
                 .toList()));
     }
 
     /** On Kubernetes, Prometheus gives every target the labels {@code namespace} and {@code service}. */
-    private static Tags tags(ServiceKey service) {
-        return Tags.of(
-                "namespace_id", service.namespace(), "group_name", service.group(), "service_name", service.name());
+    private static String[] tags(ServiceKey service) {
+        return new String[] {
+            "namespace_id", service.namespace(), "group_name", service.group(), "service_name", service.name()
+        };
     }
 }

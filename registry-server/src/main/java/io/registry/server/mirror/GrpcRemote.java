@@ -1,5 +1,6 @@
 package io.registry.server.mirror;
 
+import com.alibaba.nacos.api.config.listener.Listener;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -32,6 +33,7 @@ import io.registry.proto.payload.ServerPush;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.proto.payload.WireService;
+import io.registry.server.core.service.Viewer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -99,6 +101,8 @@ final class GrpcRemote implements Remote {
                 ConnectionSetupRequest.MODULE_NAMING,
                 ConnectionSetupRequest.LABEL_APP,
                 MirrorConfig.APPLICATION,
+                "zone",
+                Viewer.WHOLE_ZONE,
                 ClientMessageLimit.LABEL,
                 Integer.toString(MESSAGE_BYTES_MAX));
         return new GrpcConfig(portOffset, MESSAGE_BYTES_MAX, REQUEST_MAX, IDLE_MAX, "", tls, labels);

@@ -14,6 +14,8 @@ import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import java.io.IOException;
 
 /**
@@ -57,6 +59,7 @@ final class BackupCoverage implements StateCodec.Records {
                         .mapToLong(BackupCoverage::items)
                         .sum()
                 + state.namespaces().size()
+                + state.traffic().size()
                 + state.configuration().size()
                 + state.accounts().users().minus(Account.ADMINISTRATOR).size();
     }
@@ -117,6 +120,16 @@ final class BackupCoverage implements StateCodec.Records {
 
     @Override
     public void drain(Drain drain) {}
+
+    @Override
+    public void zone(Zone zone) {
+        items++;
+    }
+
+    @Override
+    public void trafficRule(ServiceKey scope, TrafficRule rule) {
+        items++;
+    }
 
     @Override
     public void importMark(ImportMark mark) {

@@ -21,6 +21,8 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateBytes;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -252,6 +254,18 @@ public record BackupFile(
             versions++;
             versionBytes += CommandCodec.encode(new PersistentCommand.RestoreVersion(version)).length;
             changes.version(version);
+        }
+
+        @Override
+        public void zone(Zone zone) {
+            heapBytes += StateBytes.zone(zone);
+            changes.zone(zone);
+        }
+
+        @Override
+        public void trafficRule(ServiceKey scope, TrafficRule rule) {
+            heapBytes += StateBytes.trafficRule(scope);
+            changes.trafficRule(scope, rule);
         }
 
         @Override

@@ -18,6 +18,9 @@ import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.Traffic;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -133,6 +136,19 @@ final class MissingRecords implements StateCodec.Records {
     public void version(ConfigVersion version) {
         ConfigVersion here = state.history().version(version.id());
         expect(here == null || here.equals(version), "version of", version.key());
+    }
+
+    @Override
+    public void zone(Zone zone) {
+        expect(zone.equals(state.traffic().zones().get(zone.name())), "zone", zone.name());
+    }
+
+    @Override
+    public void trafficRule(ServiceKey scope, TrafficRule rule) {
+        expect(
+                rule.equals(state.traffic().rules().get(scope)),
+                "traffic rule of",
+                Traffic.isDefault(scope) ? scope.namespace() : scope);
     }
 
     @Override

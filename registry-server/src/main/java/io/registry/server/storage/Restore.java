@@ -22,6 +22,8 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -107,6 +109,9 @@ public final class Restore {
                             + (present.drains().isEmpty()
                                     ? ""
                                     : present.drains().size() + " drains, ")
+                            + (present.traffic().size() == 0
+                                    ? ""
+                                    : present.traffic().size() + " zones and traffic rules, ")
                             + (present.importMarks().isEmpty()
                                     ? ""
                                     : present.importMarks().size() + " import marks, ")
@@ -256,6 +261,7 @@ public final class Restore {
         private int grayReleases;
         private int drains;
         private int importMarks;
+        private int traffic;
         private @Nullable Account firstAdministrator;
         private boolean hasAdministrator;
 
@@ -274,6 +280,7 @@ public final class Restore {
                     && configuration == present.configuration().size()
                     && grayReleases == present.gray().size()
                     && drains == present.drains().size()
+                    && traffic == present.traffic().size()
                     && importMarks == present.importMarks().size();
         }
 
@@ -396,6 +403,20 @@ public final class Restore {
         @Override
         public void version(ConfigVersion version) {
             // If the backup has versions, they replace the present ones.
+        }
+
+        @Override
+        public void zone(Zone zone) {
+            if (zone.equals(present.traffic().zones().get(zone.name()))) {
+                traffic++;
+            }
+        }
+
+        @Override
+        public void trafficRule(ServiceKey scope, TrafficRule rule) {
+            if (rule.equals(present.traffic().rules().get(scope))) {
+                traffic++;
+            }
         }
 
         @Override

@@ -17,6 +17,8 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -104,6 +106,16 @@ final class StateCommands implements StateCodec.Records {
     @Override
     public void version(ConfigVersion version) {
         changes.accept(new PersistentCommand.RestoreVersion(version));
+    }
+
+    @Override
+    public void zone(Zone zone) {
+        changes.accept(new PersistentCommand.PutZone(zone));
+    }
+
+    @Override
+    public void trafficRule(ServiceKey scope, TrafficRule rule) {
+        changes.accept(new PersistentCommand.PutTrafficRule(scope, rule));
     }
 
     @Override

@@ -65,13 +65,13 @@ final class ClientInstanceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Lists the enabled instances of a service.", this::list)
-                .params(ServiceNames.SERVICE, InstanceParams.SELECTION)
+                .params(ServiceNames.SERVICE)
+                .params(InstanceParams.SELECTION.inputs())
                 .returns(Host[].class);
     }
 
     private Response list(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE);
-        return encoding.fill(
-                call, AROUND_LIST, discovery.payload(service, call.params().get(InstanceParams.SELECTION)));
+        return encoding.fill(call, AROUND_LIST, discovery.payload(service, InstanceParams.SELECTION.of(call)));
     }
 }

@@ -76,7 +76,7 @@ final class InstanceListApi {
             String agent = call.agent();
             ServiceAnswer subscribed = call.await(subscriptions.renew(
                     service,
-                    Selection.of(selection.clusters()),
+                    Selection.of(selection.clusters(), selection.viewer()),
                     new HttpSubscriptions.Endpoint(
                             call.remoteAddress(),
                             udpPort,

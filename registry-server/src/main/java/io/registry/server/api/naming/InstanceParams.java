@@ -4,7 +4,6 @@ import io.registry.api.model.Instance;
 import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.Switches;
-import io.registry.server.core.service.Selection;
 import io.registry.server.http.MetadataText;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
@@ -54,8 +53,8 @@ final class InstanceParams {
 
     static final ParamGroup<InstancePatch> PATCH = ParamGroup.of(InstanceParams::patch, WEIGHT, ENABLED, METADATA);
 
-    static final ParamGroup<Selection> SELECTION = selection("clusterName");
-    static final ParamGroup<Selection> V1_SELECTION = selection("clusters");
+    static final SelectionParams SELECTION = new SelectionParams("clusterName");
+    static final SelectionParams V1_SELECTION = new SelectionParams("clusters");
 
     private InstanceParams() {}
 
@@ -119,12 +118,5 @@ final class InstanceParams {
     private static InstancePatch patch(Params params) {
         Boolean enabled = params.get(ENABLED);
         return new InstancePatch(params.get(WEIGHT), enabled, params.get(METADATA));
-    }
-
-    private static ParamGroup<Selection> selection(String name) {
-        Param.Given<String> clusters = Param.text(name, "Only instances of these clusters, separated by commas.")
-                .orElse("");
-        return ParamGroup.of(
-                params -> new Selection(params.get(clusters), params.get(HEALTHY_ONLY)), clusters, HEALTHY_ONLY);
     }
 }

@@ -151,7 +151,9 @@ final class V1InstanceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Lists the enabled instances of a service.", this::list)
-                .params(ServiceNames.SERVICE, InstanceParams.V1_SELECTION, UDP_PORT, InstanceListApi.APP)
+                .params(ServiceNames.SERVICE)
+                .params(InstanceParams.V1_SELECTION.inputs())
+                .params(UDP_PORT, InstanceListApi.APP)
                 .returnsBare(InstanceListApi.ServiceInfo.class);
     }
 
@@ -160,7 +162,7 @@ final class V1InstanceRoutes {
         return instanceList.answer(
                 call,
                 params.get(ServiceNames.SERVICE),
-                params.get(InstanceParams.V1_SELECTION),
+                InstanceParams.V1_SELECTION.of(call),
                 params.get(UDP_PORT),
                 bare -> bare);
     }

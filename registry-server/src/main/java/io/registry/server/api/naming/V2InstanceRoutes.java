@@ -123,7 +123,9 @@ final class V2InstanceRoutes {
 
     private Operation listOperation() {
         return Operation.of("Lists the enabled instances of a service.", this::list)
-                .params(ServiceNames.SERVICE_ARGUMENT, InstanceParams.SELECTION, UDP_PORT, InstanceListApi.APP)
+                .params(ServiceNames.SERVICE_ARGUMENT)
+                .params(InstanceParams.SELECTION.inputs())
+                .params(UDP_PORT, InstanceListApi.APP)
                 .returns(InstanceListApi.ServiceInfo.class);
     }
 
@@ -132,7 +134,7 @@ final class V2InstanceRoutes {
         return instanceList.answer(
                 call,
                 params.get(ServiceNames.SERVICE_ARGUMENT),
-                params.get(InstanceParams.SELECTION),
+                InstanceParams.SELECTION.of(call),
                 params.get(UDP_PORT),
                 ResultBody::success);
     }

@@ -15,6 +15,7 @@ public record Operators(
         ServiceOperator services,
         OverrideOperator overrides,
         DrainOperator drains,
+        TrafficOperator traffic,
         MassLossOperator losses,
         NamespaceOperator namespaces,
         SwitchOperator switches,

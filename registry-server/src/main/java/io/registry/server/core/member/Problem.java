@@ -101,6 +101,7 @@ public record Problem(
         AT_LIMIT("at-limit"),
         LOSS_HELD("loss-held"),
         UNHEALTHY("unhealthy"),
+        ZONE_SPILLS("zone-spills"),
         SUBSCRIBER_BEHIND("subscriber-behind"),
         LIST_TOO_LARGE("list-too-large"),
         MIRROR_LINK("mirror-link"),

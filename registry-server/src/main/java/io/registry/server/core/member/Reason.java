@@ -77,6 +77,10 @@ public enum Reason {
             "{service} has lost all its instances. Subscriptions: {count}.",
             "Start its providers. If it is retired, delete it with DELETE /nacos/v3/admin/ns/service.",
             "Start its providers; its history shows why they left. If it is retired, open the service and delete it."),
+    ZONE_SPILLS(
+            Kind.ZONE_SPILLS,
+            "Zone {zone} is too small for the traffic rule of {service}, so its consumers call other zones. Instances that can be called there: {count}.",
+            "Start instances in that zone. If it is meant to be small, lower minInstances or minPercent in the rule."),
     NONE_HEALTHY(
             Kind.SERVICE_DOWN,
             "No instance of {service} is healthy. Subscriptions: {count}.",

@@ -231,6 +231,14 @@ public final class CommandCodec {
             entry.getSetImportMarksBuilder()
                     .addAllMarks(
                             set.marks().stream().map(ValueCodecs::toMessage).toList());
+        } else if (command instanceof PersistentCommand.PutZone put) {
+            entry.setPutZone(toMessage(put.zone()));
+        } else if (command instanceof PersistentCommand.RemoveZone remove) {
+            entry.getRemoveZoneBuilder().setName(remove.name());
+        } else if (command instanceof PersistentCommand.PutTrafficRule put) {
+            entry.setPutTrafficRule(toMessage(put.scope(), put.rule()));
+        } else if (command instanceof PersistentCommand.RemoveTrafficRule remove) {
+            entry.getRemoveTrafficRuleBuilder().setScope(toMessage(remove.scope()));
         } else if (command instanceof PersistentCommand.ClearImportMarks) {
             entry.setClearImportMarks(PersistentProto.ClearImportMarks.getDefaultInstance());
         } else {
@@ -489,6 +497,15 @@ public final class CommandCodec {
                 new PersistentCommand.SetImportMarks(entry.getSetImportMarks().getMarksList().stream()
                         .map(ValueCodecs::fromMessage)
                         .toList());
+            case PUT_ZONE -> new PersistentCommand.PutZone(fromMessage(entry.getPutZone()));
+            case REMOVE_ZONE ->
+                new PersistentCommand.RemoveZone(entry.getRemoveZone().getName());
+            case PUT_TRAFFIC_RULE ->
+                new PersistentCommand.PutTrafficRule(
+                        fromMessage(entry.getPutTrafficRule().getScope()), fromMessage(entry.getPutTrafficRule()));
+            case REMOVE_TRAFFIC_RULE ->
+                new PersistentCommand.RemoveTrafficRule(
+                        fromMessage(entry.getRemoveTrafficRule().getScope()));
             case CLEAR_IMPORT_MARKS -> new PersistentCommand.ClearImportMarks();
             case COMMAND_NOT_SET -> null;
         };

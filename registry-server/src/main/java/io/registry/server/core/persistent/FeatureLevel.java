@@ -38,8 +38,11 @@ public final class FeatureLevel {
     /** {@link GrayRelease}s and their versions. */
     public static final int GRAY_RELEASES = 9;
 
+    /** {@link Zone}s and {@link TrafficRule}s. */
+    public static final int TRAFFIC = 10;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = GRAY_RELEASES;
+    public static final int SUPPORTED = TRAFFIC;
 
     private FeatureLevel() {}
 

@@ -109,7 +109,7 @@ public sealed interface PersistentCommand {
     }
 
     /**
-     * Removes a service's metadata, cluster settings and overrides, but not its instances. Listeners receive the change
+     * Removes a service's metadata, cluster settings, overrides and traffic rule, but not its instances. Listeners receive the change
      * even if nothing was stored, because members also know services that once had ephemeral instances.
      */
     record RemoveService(ServiceKey service) implements PersistentCommand {
@@ -118,6 +118,7 @@ public sealed interface PersistentCommand {
             PersistentState.Service before = editor.state().service(service);
             before.clusters().keySet().forEach(name -> editor.setCluster(service, name, null));
             before.overrides().keySet().forEach(target -> editor.setOverride(service, target, null));
+            editor.setTrafficRule(service, null);
             if (before.isEmpty()) {
                 editor.absent();
             }
@@ -258,11 +259,15 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Removes a namespace if it exists. */
+    /** Removes a namespace if it exists, with the traffic rules in it. */
     record RemoveNamespace(String id) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.state().namespaces().containsKey(id) ? editor.setNamespace(id, null) : editor.absent();
+            if (!editor.state().namespaces().containsKey(id)) {
+                return editor.absent();
+            }
+            editor.state().traffic().rulesOf(id).keySet().forEach(scope -> editor.setTrafficRule(scope, null));
+            return editor.setNamespace(id, null);
         }
     }
 
@@ -920,6 +925,64 @@ public sealed interface PersistentCommand {
         @Override
         public int featureLevel() {
             return FeatureLevel.IMPORT_MARKS;
+        }
+    }
+
+    /** Creates or replaces a zone. */
+    record PutZone(Zone zone) implements PersistentCommand {
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setZone(zone.name(), zone);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.TRAFFIC;
+        }
+    }
+
+    /** Removes a zone if it exists. */
+    record RemoveZone(String name) implements PersistentCommand {
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().traffic().zones().containsKey(name) ? editor.setZone(name, null) : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.TRAFFIC;
+        }
+    }
+
+    /** Creates or replaces the traffic rule of a service, or of {@link Traffic#defaultOf} a namespace. */
+    record PutTrafficRule(ServiceKey scope, TrafficRule rule) implements PersistentCommand {
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setTrafficRule(scope, rule);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.TRAFFIC;
+        }
+    }
+
+    /** Removes a traffic rule if it exists. */
+    record RemoveTrafficRule(ServiceKey scope) implements PersistentCommand {
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().traffic().rules().containsKey(scope)
+                    ? editor.setTrafficRule(scope, null)
+                    : editor.absent();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.TRAFFIC;
         }
     }
 }

@@ -25,7 +25,8 @@ public record PersistentState(
         TreePMap<String, Drain> drains,
         ConfigHistory history,
         TreePMap<String, ImportMark> importMarks,
-        GrayIndex gray) {
+        GrayIndex gray,
+        Traffic traffic) {
 
     public static final PersistentState EMPTY = new PersistentState(
             TreePMap.empty(),
@@ -36,7 +37,8 @@ public record PersistentState(
             TreePMap.empty(),
             ConfigHistory.EMPTY,
             TreePMap.empty(),
-            GrayIndex.EMPTY);
+            GrayIndex.EMPTY,
+            Traffic.NONE);
 
     /**
      * The persistent state of one service.
@@ -103,17 +105,44 @@ public record PersistentState(
 
     PersistentState withServices(TreePMap<ServiceKey, Service> newServices) {
         return new PersistentState(
-                newServices, namespaces, switches, accounts, configuration, drains, history, importMarks, gray);
+                newServices,
+                namespaces,
+                switches,
+                accounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withNamespaces(TreePMap<String, Namespace> newNamespaces) {
         return new PersistentState(
-                services, newNamespaces, switches, accounts, configuration, drains, history, importMarks, gray);
+                services,
+                newNamespaces,
+                switches,
+                accounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withSwitches(TreePMap<String, String> newSwitches) {
         return new PersistentState(
-                services, namespaces, newSwitches, accounts, configuration, drains, history, importMarks, gray);
+                services,
+                namespaces,
+                newSwitches,
+                accounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     /**
@@ -129,32 +158,91 @@ public record PersistentState(
 
     PersistentState withAccounts(Accounts newAccounts) {
         return new PersistentState(
-                services, namespaces, switches, newAccounts, configuration, drains, history, importMarks, gray);
+                services,
+                namespaces,
+                switches,
+                newAccounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withConfiguration(TreePMap<ConfigKey, ConfigEntry> newConfiguration) {
         return new PersistentState(
-                services, namespaces, switches, accounts, newConfiguration, drains, history, importMarks, gray);
+                services,
+                namespaces,
+                switches,
+                accounts,
+                newConfiguration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withHistory(ConfigHistory newHistory) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, drains, newHistory, importMarks, gray);
+                services,
+                namespaces,
+                switches,
+                accounts,
+                configuration,
+                drains,
+                newHistory,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withDrains(TreePMap<String, Drain> newDrains) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, newDrains, history, importMarks, gray);
+                services,
+                namespaces,
+                switches,
+                accounts,
+                configuration,
+                newDrains,
+                history,
+                importMarks,
+                gray,
+                traffic);
     }
 
     PersistentState withImportMarks(TreePMap<String, ImportMark> newMarks) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, drains, history, newMarks, gray);
+                services, namespaces, switches, accounts, configuration, drains, history, newMarks, gray, traffic);
     }
 
     PersistentState withGray(GrayIndex newGray) {
         return new PersistentState(
-                services, namespaces, switches, accounts, configuration, drains, history, importMarks, newGray);
+                services,
+                namespaces,
+                switches,
+                accounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                newGray,
+                traffic);
+    }
+
+    PersistentState withTraffic(Traffic newTraffic) {
+        return new PersistentState(
+                services,
+                namespaces,
+                switches,
+                accounts,
+                configuration,
+                drains,
+                history,
+                importMarks,
+                gray,
+                newTraffic);
     }
 
     public ConfigTexts texts(ConfigKey key) {

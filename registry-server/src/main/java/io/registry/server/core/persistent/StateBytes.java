@@ -30,6 +30,12 @@ public final class StateBytes {
         for (Drain drain : state.drains().values()) {
             bytes += drain(drain);
         }
+        for (Zone zone : state.traffic().zones().values()) {
+            bytes += zone(zone);
+        }
+        for (ServiceKey scope : state.traffic().rules().keySet()) {
+            bytes += trafficRule(scope);
+        }
         for (ImportMark mark : state.importMarks().values()) {
             bytes += importMark(mark);
         }
@@ -159,6 +165,17 @@ public final class StateBytes {
             bytes += OBJECT + text(address.ip());
         }
         return bytes;
+    }
+
+    public static long zone(Zone zone) {
+        return ENTRY
+                + OBJECT
+                + text(zone.name())
+                + zone.networks().stream().mapToLong(StateBytes::text).sum();
+    }
+
+    public static long trafficRule(ServiceKey scope) {
+        return key(scope);
     }
 
     public static long importMark(ImportMark mark) {

@@ -35,7 +35,7 @@ import org.pcollections.TreePSet;
 /**
  * The snapshot format of persistent state: magic number, version, length-prefixed records, an empty record and a
  * checksum. There is one record per service, namespace, switch, user, defined role, API token, permission, signing key,
- * configuration entry, gray release, drain, version and import mark.
+ * configuration entry, gray release, drain, version, import mark, zone and traffic rule.
  * Records are sorted by key, so equal states have equal bytes in every process.
  *
  * <p><b>Threading</b>: thread-safe.
@@ -109,6 +109,12 @@ public final class StateCodec {
         }
         for (ImportMark each : state.importMarks().values()) {
             writeRecord(out, record().setImportMark(toMessage(each)));
+        }
+        for (Zone each : state.traffic().zones().values()) {
+            writeRecord(out, record().setZone(toMessage(each)));
+        }
+        for (Map.Entry<ServiceKey, TrafficRule> each : state.traffic().rules().entrySet()) {
+            writeRecord(out, record().setTrafficRule(toMessage(each.getKey(), each.getValue())));
         }
         writeRecord(out, record());
         out.writeLong(checked.getChecksum().getValue());
@@ -205,6 +211,10 @@ public final class StateCodec {
         void version(ConfigVersion version);
 
         void importMark(ImportMark mark);
+
+        void zone(Zone zone);
+
+        void trafficRule(ServiceKey scope, TrafficRule rule);
     }
 
     /**
@@ -311,10 +321,14 @@ public final class StateCodec {
                             record.getGrayEnd().getAtMillis());
                 }
             }
+            case ZONE -> records.zone(fromMessage(record.getZone()));
+            case TRAFFIC_RULE ->
+                records.trafficRule(
+                        fromMessage(record.getTrafficRule().getScope()), fromMessage(record.getTrafficRule()));
             case IMPORT_MARK -> records.importMark(fromMessage(record.getImportMark()));
             case CONTENT_NOT_SET ->
                 throw new DecodeException("kind of record: " + Messages.skippedField(record, bytes)
-                        + " (expected: 1..15; a newer server has written it)");
+                        + " (expected: 1..17; a newer server has written it)");
         }
     }
 
@@ -331,6 +345,8 @@ public final class StateCodec {
         private final TreeMap<ConfigKey, ConfigEntry> configuration = new TreeMap<>();
         private final TreeMap<String, Drain> drains = new TreeMap<>();
         private final TreeMap<String, ImportMark> importMarks = new TreeMap<>();
+        private final TreeMap<String, Zone> zones = new TreeMap<>();
+        private final TreeMap<ServiceKey, TrafficRule> rules = new TreeMap<>();
         private ConfigHistory history = ConfigHistory.EMPTY;
         private GrayIndex gray = GrayIndex.EMPTY;
         private @Nullable ConfigKey versioned;
@@ -405,6 +421,16 @@ public final class StateCodec {
         }
 
         @Override
+        public void zone(Zone zone) {
+            zones.put(zone.name(), zone);
+        }
+
+        @Override
+        public void trafficRule(ServiceKey scope, TrafficRule rule) {
+            rules.put(scope, rule);
+        }
+
+        @Override
         public void importMark(ImportMark mark) {
             importMarks.put(mark.item(), mark);
         }
@@ -438,7 +464,8 @@ public final class StateCodec {
                     TreePMap.from(drains),
                     history,
                     TreePMap.from(importMarks),
-                    gray);
+                    gray,
+                    new Traffic(TreePMap.from(zones), TreePMap.from(rules)));
         }
     }
 }

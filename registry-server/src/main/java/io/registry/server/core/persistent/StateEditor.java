@@ -115,6 +115,22 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
+    PersistentChange setZone(String name, @Nullable Zone zone) {
+        Traffic traffic = state.traffic();
+        state = state.withTraffic(new Traffic(
+                set(traffic.zones(), name, zone, (unused, value) -> StateBytes.zone(value)), traffic.rules()));
+        return PersistentChange.ELSEWHERE;
+    }
+
+    PersistentChange setTrafficRule(ServiceKey scope, @Nullable TrafficRule rule) {
+        Traffic traffic = state.traffic();
+        if (!Objects.equals(rule, traffic.rules().get(scope))) {
+            state = state.withTraffic(new Traffic(
+                    traffic.zones(), set(traffic.rules(), scope, rule, (key, unused) -> StateBytes.trafficRule(key))));
+        }
+        return PersistentChange.ELSEWHERE;
+    }
+
     void setImportMark(String item, @Nullable ImportMark mark) {
         if (!Objects.equals(mark, state.importMarks().get(item))) {
             state = state.withImportMarks(

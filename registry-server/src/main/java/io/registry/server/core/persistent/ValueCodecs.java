@@ -557,4 +557,29 @@ public final class ValueCodecs {
     static ImportMark fromMessage(PersistentProto.ImportMark mark) {
         return new ImportMark(mark.getItem(), mark.getRemote(), mark.getFingerprint());
     }
+
+    static PersistentProto.Zone toMessage(Zone zone) {
+        return PersistentProto.Zone.newBuilder()
+                .setName(zone.name())
+                .addAllNetworks(zone.networks())
+                .build();
+    }
+
+    static Zone fromMessage(PersistentProto.Zone zone) {
+        return new Zone(zone.getName(), zone.getNetworksList());
+    }
+
+    static PersistentProto.TrafficRule toMessage(ServiceKey scope, TrafficRule rule) {
+        return PersistentProto.TrafficRule.newBuilder()
+                .setScope(toMessage(scope))
+                .setNearby(rule.nearby())
+                .setMinInstances(rule.minInstances())
+                .setMinPercent(rule.minPercent())
+                .setWarmUpSeconds(rule.warmUpSeconds())
+                .build();
+    }
+
+    static TrafficRule fromMessage(PersistentProto.TrafficRule rule) {
+        return new TrafficRule(rule.getNearby(), rule.getMinInstances(), rule.getMinPercent(), rule.getWarmUpSeconds());
+    }
 }

@@ -56,7 +56,7 @@ public final class HttpSubscriptions {
         Pusher to(Endpoint endpoint, Runnable ready);
     }
 
-    private record Key(ClientId client, ServiceKey service, Selection selection) {}
+    private record Key(ClientId client, ServiceKey service, String clusters) {}
 
     private static final class Lease {
         final Endpoint endpoint;
@@ -96,21 +96,21 @@ public final class HttpSubscriptions {
     public CompletionStage<ServiceAnswer> renew(ServiceKey service, Selection selection, Endpoint endpoint) {
         ClientId client = new ClientId("udp:" + endpoint.address());
         return loop.call(() -> {
-            Key key = new Key(client, service, selection);
+            Key key = new Key(client, service, selection.clusters());
             Lease known = leases.get(key);
             if (known == null) {
-                return begin(key, endpoint);
+                return begin(key, selection, endpoint);
             }
             known.lastPullMillis = clock.monotonicMillis();
             return pushes.subscribe(client, service, selection);
         });
     }
 
-    private ServiceAnswer begin(Key key, Endpoint endpoint) {
+    private ServiceAnswer begin(Key key, Selection selection, Endpoint endpoint) {
         ClientId client = key.client();
         pushes.attach(client, pushers.to(endpoint, () -> pushes.ready(client)));
         try {
-            ServiceAnswer answer = pushes.subscribe(client, key.service(), key.selection());
+            ServiceAnswer answer = pushes.subscribe(client, key.service(), selection);
             leases.put(key, new Lease(endpoint, clock.monotonicMillis()));
             pushes.charge(client, endpoint.bytes());
             return answer;
@@ -122,15 +122,14 @@ public final class HttpSubscriptions {
 
     public List<Subscription> all() {
         List<Subscription> all = new ArrayList<>();
-        leases.forEach((key, subscription) ->
-                all.add(new Subscription(key.service(), key.selection().clusters(), subscription.endpoint)));
+        leases.forEach(
+                (key, subscription) -> all.add(new Subscription(key.service(), key.clusters(), subscription.endpoint)));
         return all;
     }
 
     /** Returns the endpoint of a subscription, or null if it is not one of these. */
     public @Nullable Endpoint endpoint(SubscriptionState subscription) {
-        Lease lease = leases.get(
-                new Key(subscription.client(), subscription.service(), Selection.of(subscription.clusters())));
+        Lease lease = leases.get(new Key(subscription.client(), subscription.service(), subscription.clusters()));
         return lease == null ? null : lease.endpoint;
     }
 
@@ -144,7 +143,7 @@ public final class HttpSubscriptions {
             if (subscription.lastPullMillis < limit) {
                 leases.remove(key);
                 pushes.charge(key.client(), -subscription.endpoint.bytes());
-                pushes.unsubscribe(key.client(), key.service(), key.selection());
+                pushes.unsubscribe(key.client(), key.service(), Selection.of(key.clusters()));
                 pushes.detachIdle(key.client());
             }
         });

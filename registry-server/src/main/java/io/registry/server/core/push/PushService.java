@@ -20,6 +20,7 @@ import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * same subscriber, because the two use different streams and the client keeps whichever arrives last. Steady responses
  * prolong that delay only to a bound; if one of them may then be older than the push, it is repeated. A push that fails
  * locally is retried and does not affect other subscribers. A list above a subscriber's {@link MessageLimit} is withheld,
- * and so are deltas to it, which would hide its size until the subscriber reconnects.
+ * and so are deltas to it, which would hide its size until the subscriber reconnects. Under a traffic rule, a revision that
+ * leaves a subscriber's list as it is counts as acknowledged without a push.
  *
  * <p><b>Threading</b>: on the loop, unless a method states otherwise.
  */
@@ -208,6 +210,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         PushSlot existing = subscriber.slot(service, selection);
         boolean begins = existing == null;
         PushSlot slot = existing == null ? add(subscriber, service, selection) : existing;
+        boolean moved = !slot.selection.equals(selection);
+        slot.selection = selection;
         ServiceView view = services.viewOrAbsent(service);
         ServiceAnswer answer = view.answer(selection, time);
         failedPushes.gone(slot);
@@ -218,9 +222,11 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         // A client that retries after a refusal may read only pushes, like a new subscriber.
         begins |= slot.sentRevision < 0;
+        // A push that is under way may carry the list of the zone that the subscriber named before.
+        begins |= moved;
         withheld.release(slot);
         long sentBefore = slot.sentRevision;
-        slot.answered(view.past(), answer);
+        slot.answered(view, answer);
         waits.acknowledged(slot);
         if (!begins) {
             // The response cannot replace a push that waits: a client that retries after a reconnect reads only pushes.
@@ -280,7 +286,15 @@ public final class PushService implements Consumer<RegistryEvent> {
     public void answered(ClientId client, ServiceKey service, long revision) {
         Subscriber subscriber = subscribers.get(client);
         List<PushSlot> ofService = subscriber == null ? null : subscriber.slots.get(service);
-        if (ofService == null || services.revision(service) == revision) {
+        if (ofService == null) {
+            return;
+        }
+        for (PushSlot slot : ofService) {
+            if (slot.pushedRevision != revision) {
+                slot.queried = true;
+            }
+        }
+        if (services.revision(service) == revision) {
             return;
         }
         // The service changed in between, and its push may have overtaken the response. Push again.
@@ -362,6 +376,19 @@ public final class PushService implements Consumer<RegistryEvent> {
     public int slots(ServiceKey service) {
         Topic topic = topics.get(service);
         return topic == null ? 0 : topic.slots.size();
+    }
+
+    /** Returns the zones that a service's subscribers are in, if it has a rule for them. */
+    public Set<String> zonesOfSubscribers(ServiceView service) {
+        Topic topic = topics.get(service.key());
+        Set<String> zones = new HashSet<>();
+        for (PushSlot slot : topic == null ? Set.<PushSlot>of() : topic.slots) {
+            String zone = service.zoneOf(slot.selection.viewer());
+            if (zone != null) {
+                zones.add(zone);
+            }
+        }
+        return zones;
     }
 
     /** Sets who is told that a service is about to get its first subscriber. Call before the first turn. */
@@ -463,7 +490,7 @@ public final class PushService implements Consumer<RegistryEvent> {
 
     /** Pushes the latest state to a slot, or defers the push. Returns the same as {@link PushQueue.Sender}. */
     private long tryPush(PushSlot slot) {
-        if (slot.dropped || !isBehind(slot)) {
+        if (slot.dropped || !isBehind(slot) || skipUnchanged(slot)) {
             slot.dirtySinceNanos = 0;
             slot.hold = null;
             return NOT_SENT;
@@ -485,14 +512,34 @@ public final class PushService implements Consumer<RegistryEvent> {
                 return send(slot);
             }
             subscriber.blocked.add(slot);
-            slot.lastSent = null;
+            slot.forgetSent();
         } catch (RuntimeException | StackOverflowError e) {
             failed(subscriber.client, slot.topic.service, e);
-            slot.lastSent = null;
+            slot.forgetSent();
             slot.retryAtMillis = clock.monotonicMillis() + config.retryDelay().toMillis();
             whenDue(slot, queue::behind);
         }
         return NOT_SENT;
+    }
+
+    /** Brings a slot up to date without a push, if the changes concern only instances that its subscriber is not shown. */
+    private boolean skipUnchanged(PushSlot slot) {
+        if (!slot.mayBeUnchanged()) {
+            return false;
+        }
+        ServiceView view = services.viewOrAbsent(slot.topic.service);
+        ServiceAnswer answer = view.answer(slot.selection, time);
+        if (!slot.hasList(answer.payload())) {
+            return false;
+        }
+        slot.sent(view, answer);
+        if (slot.outstanding == 0) {
+            slot.acknowledged(view.past());
+            waits.acknowledged(slot);
+        } else {
+            slot.unchanged = view.past();
+        }
+        return true;
     }
 
     /** Tries again when the slot is due. It has had its turn, so it does not queue again. */
@@ -539,15 +586,16 @@ public final class PushService implements Consumer<RegistryEvent> {
         long length = (delta == null ? answer.payload() : delta.put()).length();
         if (!slot.subscriber.pusher.hasRoom(length)) {
             slot.subscriber.awaitingBudget.add(slot);
-            slot.lastSent = null;
+            slot.forgetSent();
             return NOT_SENT;
         }
         long id = acknowledgements.nextId();
         long dirtySince = slot.dirtySinceNanos == 0 ? nanos.getAsLong() : slot.dirtySinceNanos;
+        slot.queried = false;
         slot.subscriber.pusher.send(push(slot, id, answer, delta));
         slot.dirtySinceNanos = 0;
         PastView sent = view.past();
-        slot.sent(sent, answer);
+        slot.sent(view, answer);
         endHold(slot);
         observer.sent(nanos.getAsLong() - dirtySince, answer.payload().count() == 0);
         if (!slot.subscriber.pusher.acknowledges()) {
@@ -605,7 +653,8 @@ public final class PushService implements Consumer<RegistryEvent> {
             failedPushes.over(slot, acknowledged);
         }
         if (acknowledged) {
-            slot.acknowledged(sent);
+            PastView unchanged = slot.outstanding == push.id() ? slot.unchanged : null;
+            slot.acknowledged(unchanged == null ? sent : unchanged);
             waits.acknowledged(slot);
         }
         boolean change = push.change();
@@ -616,7 +665,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         }
         slot.outstanding = 0;
         if (!acknowledged && !slot.dropped) {
-            slot.lastSent = null;
+            slot.forgetSent();
             slot.sentRevision = Math.min(slot.acknowledgedRevision, sent.revision() - 1);
             if (outcome == Acknowledgements.Outcome.REFUSED && !change) {
                 slot.retryAtMillis =
@@ -638,7 +687,7 @@ public final class PushService implements Consumer<RegistryEvent> {
     private void drop(PushSlot slot) {
         slot.dropped = true;
         // Timers and awaited pushes keep the slot for a while.
-        slot.lastSent = null;
+        slot.forgetSent();
         if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
             if (slot.topic.slots.isEmpty()) {

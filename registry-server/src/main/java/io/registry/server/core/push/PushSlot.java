@@ -4,6 +4,8 @@ import io.registry.server.core.service.InstanceSnapshot;
 import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
+import io.registry.server.core.service.ServicePayload;
+import io.registry.server.core.service.ServiceView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,8 @@ final class PushSlot {
 
     final Subscriber subscriber;
     final Topic topic;
-    final Selection selection;
+    /** The clusters identify the subscription; a subscriber that repeats it may name another zone. */
+    volatile Selection selection;
 
     /** Whether the subscription has ended. */
     boolean dropped;
@@ -53,6 +56,19 @@ final class PushSlot {
      */
     @Nullable
     InstanceSnapshot lastSent;
+
+    /**
+     * The last list sent, if a traffic rule has shaped it; otherwise null. A revision that leaves it as it is needs no push.
+     * Cleared like {@link #lastSent}.
+     */
+    private @Nullable InstanceSnapshot routed;
+
+    /** Whether the subscriber may have taken another list than the last one sent, from the response to a query. */
+    volatile boolean queried;
+
+    /** A later revision with the same list as the outstanding push, whose acknowledgement counts for both. */
+    @Nullable
+    PastView unchanged;
 
     /** When all responses so far should have arrived, on the monotonic clock. */
     volatile long settleUntilMillis;
@@ -89,10 +105,10 @@ final class PushSlot {
     }
 
     /** Records the view that a subscribe response carries. */
-    void answered(PastView view, ServiceAnswer answer) {
+    void answered(ServiceView view, ServiceAnswer answer) {
         sent(view, answer);
         acknowledgedRevision = view.revision();
-        acknowledgedView = view;
+        acknowledgedView = view.past();
         behindSinceNanos = 0;
     }
 
@@ -105,12 +121,38 @@ final class PushSlot {
         }
     }
 
-    void sent(PastView view, ServiceAnswer answer) {
+    /** Returns whether the next revision may leave the subscriber's list as it is, and no push must be repeated. */
+    boolean mayBeUnchanged() {
+        return routed != null && sentRevision == pushedRevision && !queried;
+    }
+
+    boolean hasList(ServicePayload payload) {
+        return routed != null
+                && isComparable(payload)
+                && routed.instances().equals(payload.snapshot().instances());
+    }
+
+    /** Other lists carry more than their instances. */
+    private static boolean isComparable(ServicePayload payload) {
+        return payload.count() > 0 && !payload.reachProtectionThreshold();
+    }
+
+    /** Drops the lists that were sent, so the next push is a full list. */
+    void forgetSent() {
+        lastSent = null;
+        routed = null;
+    }
+
+    void sent(ServiceView view, ServiceAnswer answer) {
+        routed = view.isRouted() && isComparable(answer.payload())
+                ? answer.payload().snapshot()
+                : null;
+        unchanged = null;
         sentRevision = view.revision();
         pushedRevision = view.revision();
         topic.protectionShown |= answer.payload().reachProtectionThreshold();
         if (answer.payload().count() > 0) {
-            lastNonEmpty = view;
+            lastNonEmpty = view.past();
         }
     }
 
@@ -118,7 +160,7 @@ final class PushSlot {
     void withheld(long revision) {
         withheldRevision = revision;
         sentRevision = -1;
-        lastSent = null;
+        forgetSent();
     }
 
     void acknowledged(PastView view) {

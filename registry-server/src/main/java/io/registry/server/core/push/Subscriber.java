@@ -46,7 +46,7 @@ final class Subscriber {
     @Nullable
     PushSlot slot(ServiceKey service, Selection selection) {
         for (PushSlot slot : slots.getOrDefault(service, List.of())) {
-            if (slot.selection.equals(selection)) {
+            if (slot.selection.clusters().equals(selection.clusters())) {
                 return slot;
             }
         }

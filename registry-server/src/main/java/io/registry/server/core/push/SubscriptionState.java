@@ -3,6 +3,7 @@ package io.registry.server.core.push;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.service.PastView;
+import io.registry.server.core.service.Viewer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ public record SubscriptionState(
         ClientId client,
         ServiceKey service,
         String clusters,
+        Viewer viewer,
         long sentRevision,
         PastView acknowledged,
         @Nullable PastView lastNonEmpty,
@@ -41,6 +43,7 @@ public record SubscriptionState(
                         slot.subscriber.client,
                         slot.topic.service,
                         slot.selection.clusters(),
+                        slot.selection.viewer(),
                         sent,
                         acknowledged,
                         slot.lastNonEmpty,

@@ -4,12 +4,14 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Zones;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -51,6 +53,16 @@ public final class Discovery {
             }
         }
         return views;
+    }
+
+    /** Returns the index of the zones. Each change of them makes a new one. */
+    public Zones zones() {
+        return services.zones();
+    }
+
+    /** Returns the zones and traffic rules. */
+    public Traffic traffic() {
+        return services.traffic();
     }
 
     /** Returns a live view of the keys of a group's services. */

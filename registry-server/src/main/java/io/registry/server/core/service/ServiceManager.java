@@ -7,7 +7,9 @@ import io.registry.distro.DistroListener;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.HybridClock;
 import io.registry.distro.port.DistroClock;
+import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
@@ -26,6 +28,7 @@ import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.persistent.Traffic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -38,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +63,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final Origins origins;
     private final OverridesInForce overrides;
     private final InstanceEvents instanceEvents;
+    private final WarmUps warmUps;
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
@@ -69,11 +74,23 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     /** The stored drains from which {@link #drains} was derived. */
     private Map<String, Drain> storedDrains = Map.of();
 
+    /** The stored zones and rules from which the {@link Routing} of each service was derived. */
+    private volatile Traffic traffic = Traffic.NONE;
+
+    private volatile Zones zones = Zones.NONE;
+
     /** Services without visible instances, so that the periodic sweep need not visit all services. On the loop. */
     private final Set<ServiceEntry> withoutInstances = new LinkedHashSet<>();
 
+    /** {@code serving} is false while the member loads its state. */
     public ServiceManager(
-            EventBus events, DistroClock clock, PersistentStore store, MassLossProtection protection, Origins origins) {
+            EventBus events,
+            DistroTimer timer,
+            DistroClock clock,
+            PersistentStore store,
+            MassLossProtection protection,
+            Origins origins,
+            BooleanSupplier serving) {
         this.events = events;
         this.clock = clock;
         this.store = store;
@@ -81,6 +98,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.origins = origins;
         this.overrides = new OverridesInForce(events, clock);
         this.instanceEvents = new InstanceEvents(events);
+        this.warmUps = new WarmUps(timer, clock, serving, byKey::get, this::stepped);
         protection.onChange(this::hold);
     }
 
@@ -150,6 +168,16 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     /** Returns the drains in force. From any thread. */
     public Drains drains() {
         return drains;
+    }
+
+    /** Returns the zones and rules in force. From any thread. */
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    /** Returns the index of the zones in force. From any thread. */
+    public Zones zones() {
+        return zones;
     }
 
     public int serviceCount() {
@@ -247,7 +275,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             @Nullable Publication old,
             @Nullable Publication now) {
         ServiceEntry entry = entry(key, true);
-        ServiceState state = entry.state();
+        ServiceState state = warmed(key, entry.state(), change, old, now);
         ClientId client = change.client();
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
         boolean urgent = instanceEvents.publish(key, state, source(change), instances(old), instances(now));
@@ -262,10 +290,39 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         if (verdict.visible()) {
             ServiceState next = state.withEphemeral(++revision, publications, verdict.held(), onPurpose);
             publish(entry, next, urgent || verdict.released());
+        } else if (state.routing().rule().nearby()) {
+            // A retained instance does not count towards the size of its zone, which may now be shown the others.
+            publish(entry, state.withEphemeral(++revision, publications, verdict.held(), onPurpose));
         } else {
             // All lost instances are retained, so the list is unchanged and needs no push.
             entry.publish(state.withEphemeral(state.revision(), publications, verdict.held(), onPurpose));
         }
+    }
+
+    /** Returns the state in which the new instances of a publication warm up. */
+    private ServiceState warmed(
+            ServiceKey key,
+            ServiceState state,
+            DistroChange<ServiceKey, ClientData> change,
+            @Nullable Publication old,
+            @Nullable Publication now) {
+        if (state.routing().rule().warmUpSeconds() == 0 || change.cause() == Cause.RESTORED) {
+            return state;
+        }
+        DistroRecord<ClientData> record = change.after();
+        if (now == null || record == null) {
+            if (!onPurpose(change.cause())) {
+                warmUps.lost(key, instances(old));
+            }
+            return state;
+        }
+        long ageMillis = Math.max(
+                0, clock.wallMillis() - HybridClock.millisOf(record.version().contentTime()));
+        return state.withRouting(state.revision(), warmUps.arrived(key, state, now.instances(), ageMillis));
+    }
+
+    private void stepped(ServiceEntry entry, Routing next) {
+        publish(entry, entry.state().withRouting(++revision, next), false);
     }
 
     /**
@@ -356,6 +413,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
 
     /** Applies the result of a persistent command. On the loop. */
     public void changed(PersistentChange change) {
+        refreshTraffic();
         ServiceKey key = change.service();
         if (key == null) {
             // The store may be ahead of this change, so a burst of drains costs one scan.
@@ -391,6 +449,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 all.withOverrides(overrides.updated(key, state.stored().overrides(), targets, all.overrides()));
         TreePMap<String, InstanceBytes> persistent = state.persistent();
         int before = persistent.size();
+        List<InstanceBytes> arrived = new ArrayList<>();
         // Overrides and the settings of a service can take instances out of traffic too.
         boolean urgent = change.address() == null || !targets.isEmpty();
         for (String address :
@@ -402,19 +461,50 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                 Source source = logged(key, address, now == null ? "deregistered" : "registered", change.restored());
                 urgent |= instanceEvents.publish(key, state, source, listOf(old), listOf(bytes));
                 persistent = bytes == null ? persistent.minus(address) : persistent.plus(address, bytes);
+                arrived.addAll(old == null && !change.restored() ? listOf(bytes) : List.of());
             }
         }
         instances.addAndGet(persistent.size() - before);
         boolean onPurpose = persistent.size() < before || state.leftOnPurpose();
         boolean kind = ServiceState.kind(stored, state.publications(), state.ephemeral());
+        Routing routing =
+                state.routing().rule().warmUpSeconds() == 0 ? state.routing() : warmUps.arrived(key, state, arrived, 0);
         publish(
                 entry,
                 new ServiceState(
-                        ++revision, kind, state.publications(), state.held(), persistent, stored, drains, onPurpose),
+                        ++revision,
+                        kind,
+                        state.publications(),
+                        state.held(),
+                        persistent,
+                        stored,
+                        drains,
+                        routing,
+                        onPurpose),
                 urgent);
         if (change.after() == null && change.address() == null && entry.state().isBare()) {
             // The service was deleted.
             remove(key);
+        }
+    }
+
+    /** Applies the stored zones and rules. If they have changed, each service that they concern gets one revision. */
+    @SuppressWarnings("ReferenceEquality") // every edit makes a new value
+    private void refreshTraffic() {
+        Traffic stored = store.state().traffic();
+        if (stored == traffic) {
+            return;
+        }
+        if (!stored.zones().equals(traffic.zones())) {
+            zones = new Zones(stored.zones().values());
+        }
+        traffic = stored;
+        for (ServiceEntry entry : inOrder.values()) {
+            Routing before = entry.state().routing();
+            Routing after = before.under(stored.ruleInForce(entry.key()), zones);
+            if (!after.equals(before)) {
+                publish(entry, entry.state().withRouting(++revision, after));
+            }
         }
     }
 
@@ -474,6 +564,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             state.persistent(),
                             stored,
                             drains,
+                            state.routing(),
                             state.leftOnPurpose()));
         }
     }
@@ -546,6 +637,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                     TreePMap.empty(),
                     stored,
                     drains,
+                    Routing.NONE.under(traffic.ruleInForce(key), zones),
                     false);
             entry = new ServiceEntry(key, empty, clock.monotonicMillis());
             byKey.put(key, entry);
@@ -571,6 +663,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         boolean urgent = outOfTraffic || had != has || entry.state().ephemeral() != next.ephemeral();
         entry.publish(next);
+        warmUps.changed(entry.key(), next.routing());
         events.publish(new RegistryEvent.ServiceChanged(entry.key(), next.revision(), urgent));
         if (had != has) {
             events.publish(new RegistryEvent.ServicePresence(entry.key(), has));

@@ -1,13 +1,16 @@
 package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
@@ -21,6 +24,7 @@ import org.pcollections.TreePMap;
  * @param persistent persistent instances by {@code ip:port}
  * @param stored the service's state in the persistent store
  * @param drains all drains in force, including those that cover nothing here
+ * @param routing the traffic rule in force
  * @param leftOnPurpose whether the last removed instance was deregistered rather than lost
  */
 record ServiceState(
@@ -31,6 +35,7 @@ record ServiceState(
         TreePMap<String, InstanceBytes> persistent,
         PersistentState.Service stored,
         Drains drains,
+        Routing routing,
         boolean leftOnPurpose) {
 
     /** Returns a copy with other ephemeral instances. Keep the revision only if readers see no difference. */
@@ -40,12 +45,38 @@ record ServiceState(
             TreePMap<ClientId, Published> held,
             boolean leftOnPurpose) {
         boolean kind = kind(stored, publications, ephemeral);
-        return new ServiceState(revision, kind, publications, held, persistent, stored, drains, leftOnPurpose);
+        return new ServiceState(revision, kind, publications, held, persistent, stored, drains, routing, leftOnPurpose);
     }
 
     /** Keep the revision only if readers see no difference. */
     ServiceState withDrains(long revision, Drains drains) {
-        return new ServiceState(revision, ephemeral, publications, held, persistent, stored, drains, leftOnPurpose);
+        return new ServiceState(
+                revision, ephemeral, publications, held, persistent, stored, drains, routing, leftOnPurpose);
+    }
+
+    /** Keep the revision only if readers see no difference. */
+    ServiceState withRouting(long revision, Routing routing) {
+        return new ServiceState(
+                revision, ephemeral, publications, held, persistent, stored, drains, routing, leftOnPurpose);
+    }
+
+    /** Applies the service's overrides, and then the drains, to an instance. */
+    Instance shown(Instance registered) {
+        Instance shown = stored.withOverrides(registered);
+        return drains.covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
+    }
+
+    /** Returns the instances that are listed only because mass-loss protection retains them. */
+    Set<InstanceKey> retained() {
+        if (!ephemeral || held.isEmpty()) {
+            return Set.of();
+        }
+        Set<InstanceKey> keys = new HashSet<>();
+        held.values()
+                .forEach(each -> each.publication()
+                        .instances()
+                        .forEach(one -> keys.add(one.instance().key())));
+        return keys;
     }
 
     /** Tests the visible instances as they were registered, without building a view. */

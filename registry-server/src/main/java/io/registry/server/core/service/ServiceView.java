@@ -11,9 +11,11 @@ import io.registry.server.core.client.Published;
 import io.registry.server.core.persistent.ClusterConfig;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.persistent.TrafficRule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +40,20 @@ public final class ServiceView {
      */
     private static final long FILTERS_SHARE_MAX = 4;
 
-    /** A normalized {@link Selection}, so that equivalent requests share a payload. */
-    private record Filter(Set<String> clusters, boolean healthyOnly) {
+    /** Under a traffic rule there are so many times more: each zone's lists repeat the instances without a zone. */
+    private static final long ROUTED_TIMES = 4;
+
+    /**
+     * A normalized {@link Selection}, so that equivalent requests share a payload.
+     *
+     * @param zone the only zone that is shown; null for all
+     * @param warm whether new instances have the weight of their step
+     */
+    private record Filter(
+            Set<String> clusters,
+            boolean healthyOnly,
+            @Nullable String zone,
+            boolean warm) {
         boolean takes(Instance instance) {
             return (!healthyOnly || instance.healthy()) && clusters.contains(instance.cluster());
         }
@@ -54,6 +68,7 @@ public final class ServiceView {
     private volatile @Nullable Set<String> clusters;
     private volatile @Nullable ServicePayload whole;
     private volatile @Nullable PastView past;
+    private volatile @Nullable ZonedInstances zoned;
 
     /** Creates a view; {@code times} is null if the service does not exist. */
     ServiceView(ServiceKey key, ServiceState state, @Nullable SentTimes times) {
@@ -74,6 +89,7 @@ public final class ServiceView {
                         TreePMap.empty(),
                         PersistentState.Service.EMPTY,
                         Drains.NONE,
+                        Routing.NONE,
                         false),
                 null);
     }
@@ -161,8 +177,7 @@ public final class ServiceView {
 
     /** Applies this service's overrides, and then the drains, to an instance. */
     public Instance withOverrides(Instance registered) {
-        Instance shown = state.stored().withOverrides(registered);
-        return state.drains().covers(shown) ? shown.with(shown.weight(), false, shown.metadata()) : shown;
+        return state.shown(registered);
     }
 
     /** Returns the ephemeral instances that some clients publish, as they were registered. */
@@ -236,20 +251,97 @@ public final class ServiceView {
     public ServicePayload payload(Selection selection) {
         String clusters = selection.clusters();
         boolean healthyOnly = selection.healthyOnly();
-        if (clusters.isEmpty() && !healthyOnly) {
+        boolean routed = isRouted() && !selection.viewer().seesWhole();
+        if (clusters.isEmpty() && !healthyOnly && !routed) {
             return whole();
         }
         Set<String> all = clusters();
-        Set<String> chosen = clusters.isEmpty() ? all : among(all, clusters);
-        if (chosen.size() == all.size() && !healthyOnly) {
+        Set<String> chosen = chosen(clusters);
+        String zone = routed ? onlyZone(chosen, selection.viewer()) : null;
+        boolean warm = routed && !state.routing().warming().isEmpty();
+        if (chosen.size() == all.size() && !healthyOnly && zone == null && !warm) {
             return whole();
         }
-        Filter filter = new Filter(chosen, healthyOnly && !chosen.isEmpty());
+        Filter filter = new Filter(chosen, healthyOnly && !chosen.isEmpty(), zone, warm);
         ServicePayload shared = payloads.get(filter);
         return shared == null ? cache(filter, made(filter)) : shared;
     }
 
-    private static Set<String> among(Set<String> all, String clusters) {
+    /** Returns whether a traffic rule may make the lists of consumers differ. */
+    public boolean isRouted() {
+        return state.routing().rule().changesLists();
+    }
+
+    /** Returns the rule that shapes this revision, or {@link TrafficRule#NONE}. */
+    public TrafficRule rule() {
+        return state.routing().rule();
+    }
+
+    /** Returns the consumer's zone, or null if it has none or the service has no rule for it. */
+    public @Nullable String zoneOf(Viewer viewer) {
+        return rule().nearby() ? viewer.zone(state.routing().zones()) : null;
+    }
+
+    /** Returns the only zone that a consumer is shown, beside the instances without a zone; null if it is shown all. */
+    public @Nullable String onlyZone(Selection selection) {
+        return rule().nearby() ? onlyZone(chosen(selection.clusters()), selection.viewer()) : null;
+    }
+
+    private @Nullable String onlyZone(Set<String> chosen, Viewer viewer) {
+        String zone = zoneOf(viewer);
+        return zone != null && zoned().sizes(chosen).confines(zone) ? zone : null;
+    }
+
+    /** Returns whether an instance is shown to the consumers that have this {@link #onlyZone}. */
+    public boolean shows(Instance instance, @Nullable String onlyZone) {
+        return onlyZone == null || ZonedInstances.shows(state.routing().zones().of(instance), onlyZone);
+    }
+
+    /** Returns the sizes by which the rule decides for consumers of all clusters. */
+    public ZoneSizes zoneSizes() {
+        return zoned().sizes(clusters());
+    }
+
+    /** Returns the sizes under any rule and zones. Counts all instances on each call. */
+    public ZoneSizes zoneSizes(TrafficRule rule, Zones zones) {
+        return new ZonedInstances(all(), rule, zones, state.retained()).sizes(clusters());
+    }
+
+    /** Returns the listed instances that have not reached their weight, in the order of the list. */
+    public Map<InstanceKey, Warming> warming() {
+        Map<InstanceKey, Warming> found = new LinkedHashMap<>();
+        if (!state.routing().warming().isEmpty()) {
+            for (InstanceBytes each : all()) {
+                Warming warming = state.routing().warming().get(each.instance().key());
+                if (warming != null) {
+                    found.put(each.instance().key(), warming);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Returns an instance with the weight that consumers are shown. */
+    public Instance warmed(Instance instance) {
+        Warming warming = state.routing().warming().get(instance.key());
+        return warming == null ? instance : warming.applyTo(instance);
+    }
+
+    private ZonedInstances zoned() {
+        ZonedInstances made = zoned;
+        if (made == null) {
+            made = new ZonedInstances(all(), rule(), state.routing().zones(), state.retained());
+            zoned = made;
+        }
+        return made;
+    }
+
+    /** Returns those clusters of a consumer's filter that have instances. */
+    private Set<String> chosen(String clusters) {
+        Set<String> all = clusters();
+        if (clusters.isEmpty()) {
+            return all;
+        }
         Set<String> chosen = new HashSet<>();
         for (String name : clusters.split(",", -1)) {
             if (all.contains(name)) {
@@ -271,8 +363,9 @@ public final class ServiceView {
     /** Caches a payload if it fits, and returns the one to use. */
     private ServicePayload cache(Filter filter, ServicePayload made) {
         long bytes = made.length();
-        boolean room =
-                payloadBytes.addAndGet(bytes) <= FILTERS_SHARE_MAX * whole().length() && payloads.size() < FILTERS_MAX;
+        long times = isRouted() ? ROUTED_TIMES : 1;
+        boolean room = payloadBytes.addAndGet(bytes) <= times * FILTERS_SHARE_MAX * whole().length()
+                && payloads.size() < times * FILTERS_MAX;
         ServicePayload before = room ? payloads.putIfAbsent(filter, made) : made;
         if (before != null) {
             payloadBytes.addAndGet(-bytes);
@@ -283,10 +376,11 @@ public final class ServiceView {
     private ServicePayload made(@Nullable Filter filter) {
         List<InstanceBytes> chosen = new ArrayList<>();
         int healthy = 0;
-        for (InstanceBytes candidate : all()) {
+        for (InstanceBytes candidate :
+                filter == null || filter.zone() == null ? all() : zoned().shownTo(filter.zone())) {
             Instance instance = candidate.instance();
             if (instance.enabled() && (filter == null || filter.takes(instance))) {
-                chosen.add(candidate);
+                chosen.add(filter != null && filter.warm() ? warmed(candidate) : candidate);
                 healthy += instance.healthy() ? 1 : 0;
             }
         }
@@ -302,6 +396,11 @@ public final class ServiceView {
         boolean onPurpose = chosen.isEmpty() && (state.hasInstances() || state.leftOnPurpose());
         return new ServicePayload(
                 new InstanceSnapshot(revision(), Collections.unmodifiableList(chosen)), protect, onPurpose);
+    }
+
+    private InstanceBytes warmed(InstanceBytes listed) {
+        Instance shown = warmed(listed.instance());
+        return shown.weight() == listed.instance().weight() ? listed : InstanceBytes.of(shown, key);
     }
 
     private List<InstanceBytes> all() {

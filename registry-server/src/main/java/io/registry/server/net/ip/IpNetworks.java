@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class IpNetworks {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Network(byte[] address, int bits) {
+    record Network(byte[] address, int bits) {
 
         boolean contains(byte[] other) {
             if (other.length != address.length) {
@@ -42,7 +42,7 @@ public final class IpNetworks {
         return new IpNetworks(cidrs.stream().map(IpNetworks::network).toList());
     }
 
-    private static Network network(String cidr) {
+    static Network network(String cidr) {
         int slash = cidr.indexOf('/');
         String host = slash < 0 ? cidr : cidr.substring(0, slash);
         try {

@@ -124,8 +124,14 @@ class PersistentFormatTest {
             new PersistentCommand.PromoteGray(CONFIG, "canary", "i", "", STAMP),
             new PersistentCommand.StopGray(CONFIG, "other", "l", STAMP));
 
+    private static final List<PersistentCommand> TRAFFIC = List.of(
+            new PersistentCommand.PutZone(new Zone("east", List.of("127.0.1.0/24", "fd00::/8"))),
+            new PersistentCommand.PutTrafficRule(Traffic.defaultOf("dev"), new TrafficRule(true, 3, 40, 50)),
+            new PersistentCommand.RemoveZone("west"),
+            new PersistentCommand.RemoveTrafficRule(SERVICE));
+
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY).flatMap(List::stream);
+        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC).flatMap(List::stream);
     }
 
     @Test
@@ -254,5 +260,18 @@ class PersistentFormatTest {
         assertThat(List.of(MARK, new PersistentCommand.ClearImportMarks()))
                 .extracting(PersistentCommand::featureLevel)
                 .containsOnly(6);
+    }
+
+    @Test
+    void zonesAndRulesKeepTheirBytesAndNeedTheirLevel() throws IOException {
+        PersistentStore store = new PersistentStore();
+        TRAFFIC.forEach(store::apply);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+
+        byte[] bytes = Golden.verified("snapshot.traffic", out.toByteArray());
+
+        assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
+        assertThat(TRAFFIC).extracting(PersistentCommand::featureLevel).containsOnly(10);
     }
 }

@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.Traffic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -111,7 +112,8 @@ class OverrideCostTest {
                 empty.drains(),
                 empty.history(),
                 empty.importMarks(),
-                GrayIndex.EMPTY);
+                GrayIndex.EMPTY,
+                Traffic.NONE);
         core.loop.post(() -> core.store.restore(state).forEach(core.services::changed));
         assertThat(core.shown(ORDERS)).hasSize(instanceCount);
     }

@@ -1,0 +1,146 @@
+package io.registry.server.core.command;
+
+import io.registry.api.check.Names;
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.Traffic;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.service.Zones;
+import io.registry.server.net.ip.IpNetworks;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * Sets and removes zones and traffic rules. A change completes when this member's lists follow it.
+ *
+ * <p><b>Threading</b>: any thread.
+ *
+ * <p><b>Errors</b>: a method that throws or fails with a {@link RegistryException} has changed nothing.
+ */
+public final class TrafficOperator {
+
+    private static final int ZONES_MAX = 100;
+
+    /** Of one zone. */
+    private static final int NETWORKS_MAX = 256;
+
+    private static final int RULES_MAX = 10_000;
+    private static final int MIN_INSTANCES_MAX = 10_000;
+    private static final int WARM_UP_SECONDS_MAX = 3_600;
+    private static final String NETWORK = "an IP address and a number of bits, such as 10.0.0.0/8";
+    private static final Pattern ZONE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:-]{0,63}");
+
+    private final PersistentStore store;
+    private final PersistentLog log;
+
+    public TrafficOperator(PersistentStore store, PersistentLog log) {
+        this.store = store;
+        this.log = log;
+    }
+
+    /** Creates a zone, or replaces its networks. */
+    public CompletionStage<@Nullable Void> putZone(Zone zone) {
+        check(
+                ZONE_NAME.matcher(zone.name()).matches(),
+                "name",
+                zone.name(),
+                "1 to 64 letters, digits and . _ : -, the first a letter or digit");
+        check(
+                !zone.networks().isEmpty() && zone.networks().size() <= NETWORKS_MAX,
+                "networks",
+                zone.networks().size() + " networks",
+                "1 to " + NETWORKS_MAX);
+        zone.networks().forEach(TrafficOperator::checkNetwork);
+        return log.whenCurrent(() -> {
+            TreePMap<String, Zone> others = store.state().traffic().zones().minus(zone.name());
+            checkRoom("zones", others.size(), ZONES_MAX);
+            Zones taken = new Zones(others.values());
+            for (String network : zone.networks()) {
+                String owner = taken.owner(network);
+                check(owner == null, "networks", network, "a network that zone " + owner + " does not have");
+            }
+            return log.propose(new PersistentCommand.PutZone(zone)).thenAccept(result -> {});
+        });
+    }
+
+    private static void checkNetwork(String network) {
+        try {
+            check(network.length() <= Names.IP_MAX, "networks", network, NETWORK);
+            IpNetworks.of(List.of(network));
+        } catch (IllegalArgumentException e) {
+            throw refusal("networks", network, NETWORK);
+        }
+    }
+
+    /** Removes a zone, and returns whether it existed. */
+    public CompletionStage<Boolean> removeZone(String name) {
+        return log.whenCurrent(() ->
+                remove(store.state().traffic().zones().containsKey(name), new PersistentCommand.RemoveZone(name)));
+    }
+
+    /** Creates or replaces the rule of a service, which need not exist, or of {@link Traffic#defaultOf} a namespace. */
+    public CompletionStage<@Nullable Void> putRule(ServiceKey scope, TrafficRule rule) {
+        if (Traffic.isDefault(scope)) {
+            Names.checkNamespace(scope.namespace());
+        } else {
+            Names.checkService(scope);
+        }
+        checkRange("minInstances", rule.minInstances(), 1, MIN_INSTANCES_MAX);
+        checkRange("minPercent", rule.minPercent(), 0, 100);
+        checkRange("warmUpSeconds", rule.warmUpSeconds(), 0, WARM_UP_SECONDS_MAX);
+        return log.whenCurrent(() -> {
+            checkRoom(
+                    "traffic rules",
+                    store.state().traffic().rules().minus(scope).size(),
+                    RULES_MAX);
+            return log.propose(new PersistentCommand.PutTrafficRule(scope, rule))
+                    .thenAccept(result -> {});
+        });
+    }
+
+    /** Removes a rule, and returns whether it existed. */
+    public CompletionStage<Boolean> removeRule(ServiceKey scope) {
+        return log.whenCurrent(() -> remove(
+                store.state().traffic().rules().containsKey(scope), new PersistentCommand.RemoveTrafficRule(scope)));
+    }
+
+    private CompletionStage<Boolean> remove(boolean exists, PersistentCommand removal) {
+        return exists
+                ? log.propose(removal).thenApply(result -> result == CommandResult.DONE)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private static void checkRoom(String what, int others, int max) {
+        if (others >= max) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT, what + ": " + others + " (expected: fewer than " + max + " to add one)");
+        }
+    }
+
+    private static void checkRange(String parameter, int value, int min, int max) {
+        check(value >= min && value <= max, parameter, Integer.toString(value), min + ".." + max);
+    }
+
+    private static void check(boolean valid, String parameter, String value, String expected) {
+        if (!valid) {
+            throw refusal(parameter, value, expected);
+        }
+    }
+
+    private static RegistryException refusal(String parameter, String value, String expected) {
+        return new RegistryException(
+                ErrorCode.INVALID_PARAMETER,
+                "Parameter '" + parameter + "': " + UntrustedText.truncate(value) + " (expected: " + expected + ")");
+    }
+}

@@ -1,0 +1,131 @@
+package io.registry.server.traffic;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.persistent.Traffic;
+import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Warming;
+import io.registry.server.core.service.ZoneSizes;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import io.registry.server.http.ServiceNames;
+import io.registry.server.http.Subject;
+import io.registry.server.http.Watch;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v3/admin/ns/traffic/status}: what the rule does to one service now, on this member. Not in Nacos. */
+final class StatusRoutes {
+
+    /** Instances may name any number of zones, and all may be new. */
+    private static final int ROWS_MAX = 1_000;
+
+    /**
+     * The traffic of a service. The lists hold the first rows.
+     *
+     * @param rule the one in force; absent if there is none
+     * @param zones those that are defined or have instances, by name; sizes are those for consumers of all clusters
+     * @param unzoned how many enabled instances have no zone, and are shown to all
+     * @param neededWeight what {@code minPercent} demands of each zone
+     */
+    record TrafficStatus(
+            @Nullable RuleRow rule,
+            int zoneCount,
+            List<ZoneSize> zones,
+            int unzoned,
+            double neededWeight,
+            int warmingCount,
+            List<WarmingRow> warming) {}
+
+    /**
+     * One zone of the service.
+     *
+     * @param largeEnough whether it could serve its consumers alone, also while {@code nearby} is off
+     * @param spills whether {@code nearby} is on, and its consumers are shown other zones that can be called
+     */
+    record ZoneSize(String name, int instances, int callable, double weight, boolean largeEnough, boolean spills) {}
+
+    /**
+     * An instance that has not reached its weight.
+     *
+     * @param weight the one that it will reach
+     * @param started false while it cannot be called yet
+     */
+    record WarmingRow(
+            String ip, int port, String clusterName, double weight, double shownWeight, int percent, boolean started) {}
+
+    private final Discovery discovery;
+
+    StatusRoutes(Discovery discovery) {
+        this.discovery = discovery;
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/ns/traffic", Access.inspect(Subject.SERVICE))
+                .get("/status", statusOperation(), Watch.LOCAL);
+    }
+
+    private Operation statusOperation() {
+        return Operation.of("Shows a service's traffic rule, its zones, and the instances that warm up.", this::status)
+                .params(ServiceNames.SERVICE)
+                .returns(TrafficStatus.class);
+    }
+
+    private Response status(HttpCall call) {
+        ServiceKey service = call.params().get(ServiceNames.SERVICE);
+        Traffic traffic = discovery.traffic();
+        ServiceView view = Objects.requireNonNullElseGet(discovery.service(service), () -> ServiceView.absent(service));
+        ZoneSizes sizes = view.zoneSizes(traffic.ruleInForce(service), discovery.zones());
+        SortedSet<String> zones = new TreeSet<>(sizes.zones());
+        zones.addAll(traffic.zones().keySet());
+        Map<InstanceKey, Warming> warming = view.warming();
+        return RecordJson.success(new TrafficStatus(
+                RuleRow.inForce(traffic, service),
+                zones.size(),
+                zones.stream().limit(ROWS_MAX).map(zone -> row(zone, sizes)).toList(),
+                sizes.unzoned().instances(),
+                rounded(sizes.neededWeight()),
+                warming.size(),
+                view.instances().stream()
+                        .filter(each -> warming.containsKey(each.key()))
+                        .limit(ROWS_MAX)
+                        .map(each -> row(each, Objects.requireNonNull(warming.get(each.key()))))
+                        .toList()));
+    }
+
+    private static ZoneSize row(String zone, ZoneSizes sizes) {
+        ZoneSizes.Size size = sizes.of(zone);
+        return new ZoneSize(
+                zone,
+                size.instances(),
+                size.callable(),
+                rounded(size.weight()),
+                sizes.isLargeEnough(zone),
+                sizes.spills(zone));
+    }
+
+    private static WarmingRow row(Instance instance, Warming warming) {
+        return new WarmingRow(
+                instance.ip(),
+                instance.port(),
+                instance.cluster(),
+                instance.weight(),
+                warming.applyTo(instance).weight(),
+                warming.percent(),
+                warming.sinceMillis() != null);
+    }
+
+    private static double rounded(double weight) {
+        return Math.round(weight * 1_000) / 1_000.0;
+    }
+}

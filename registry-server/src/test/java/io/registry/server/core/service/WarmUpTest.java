@@ -1,0 +1,165 @@
+package io.registry.server.core.service;
+
+import static io.registry.server.core.CoreFixture.instance;
+import static io.registry.server.core.CoreFixture.service;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.model.Instance;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstancePatch;
+import io.registry.server.core.persistent.OverrideTarget;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.push.Push;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+class WarmUpTest extends TrafficFixture {
+
+    private static final String IP = "10.1.0.50";
+    private static final Instance NEW = Instance.builder(IP, 80).weight(0.7).build();
+
+    @BeforeEach
+    void setRule() {
+        register("10.1.0.", 2);
+        traffic.putRule(orders, new TrafficRule(false, 2, 70, 60));
+    }
+
+    @Test
+    void theWeightRisesInFiveStepsToExactlyItsOwn() {
+        CoreFixture.Receiver consumer = subscribe("consumer", EAST);
+        CoreFixture.Receiver mirror = subscribe("mirror", Viewer.WHOLE);
+
+        register("new", NEW);
+        List<Double> pushed = new ArrayList<>();
+        int toMirror = 0;
+        for (int second = 1; second <= 45; second++) {
+            for (Push push : take(consumer)) {
+                pushed.add(((Push.Service) push)
+                        .answer()
+                        .payload()
+                        .snapshot()
+                        .instances()
+                        .get(2)
+                        .instance()
+                        .weight());
+            }
+            toMirror += take(mirror).size();
+            assertThat(weight(Viewer.WHOLE)).isEqualTo(0.7);
+            assertThat(weight(EAST) < 0.7).as("after %d s", 2 * second).isEqualTo(second < 30);
+        }
+
+        assertThat(pushed).containsExactly(0.07, 0.175, 0.35, 0.525, 0.7);
+        assertThat(toMirror).isEqualTo(1);
+    }
+
+    @Test
+    void stepsOfManyInstancesAreGathered() {
+        List<Long> revisions = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            register("c" + i, instance("10.1.1." + i, 80));
+            pass(140);
+        }
+        core.witness = event -> {
+            if (event instanceof RegistryEvent.ServiceChanged changed) {
+                revisions.add(changed.revision());
+            }
+        };
+
+        pass(65_000);
+
+        assertThat(revisions).hasSizeBetween(4, 13);
+        assertThat(core.discovery.instances(orders, Selection.of("", EAST)))
+                .extracting(Instance::weight)
+                .containsOnly(1.0);
+    }
+
+    @Test
+    void timeCountsFromWhenTheInstanceCanBeCalled() {
+        DrainOperator.Target host = new DrainOperator.OfAddress(new Drain.Address(IP, 80));
+        core.operators.drains().start(host, 0);
+        register("new", NEW);
+        pass(600_000);
+
+        core.operators.drains().remove(host.id());
+
+        pass(14_000);
+        assertThat(weight(EAST)).isEqualTo(0.07);
+        pass(47_000);
+        assertThat(weight(EAST)).isEqualTo(0.7);
+    }
+
+    @Test
+    void aMovedOrReconnectedClientIsNotNewButARestartedOneIs() {
+        register("first", NEW);
+        pass(31_000);
+        register("second", NEW);
+        lose("first");
+        assertThat(weight(EAST)).isEqualTo(0.35);
+        pass(30_000);
+
+        lose("second");
+        pass(3_000);
+        register("third", NEW);
+        assertThat(weight(EAST)).isEqualTo(0.7);
+
+        lose("third");
+        pass(6_000);
+        register("fourth", NEW);
+        assertThat(weight(EAST)).isEqualTo(0.07);
+    }
+
+    @Test
+    void whatAMemberLoadsIsNotNew() {
+        core.readiness.enter(Readiness.Phase.STARTING);
+        register("loaded", NEW);
+        core.readiness.enter(Readiness.Phase.UP);
+
+        assertThat(weight(EAST)).isEqualTo(0.7);
+    }
+
+    @Test
+    void anOverriddenWeightIsWarmedAndRemovingTheRuleEndsIt() {
+        register("new", NEW);
+        core.operators.overrides().set(orders, OverrideTarget.address(IP, 80), new InstancePatch(5.0, null, null), 0);
+        assertThat(weight(EAST)).isEqualTo(0.5);
+
+        traffic.removeRule(orders);
+        assertThat(weight(EAST)).isEqualTo(5);
+        pass(60_000);
+        assertThat(weight(EAST)).isEqualTo(5);
+    }
+
+    @Test
+    void aPersistentInstanceWarmsUpToo() {
+        ServiceKey stock = service("stock");
+        traffic.putRule(stock, new TrafficRule(false, 2, 70, 4));
+        core.operators
+                .instances()
+                .register(CoreFixture.CALLER, stock, instance("127.0.1.1", 80).withEphemeral(false));
+        Selection selection = Selection.of("", EAST);
+
+        assertThat(core.discovery.instances(stock, selection))
+                .extracting(Instance::weight)
+                .containsExactly(0.1);
+        pass(4_100);
+        assertThat(core.discovery.instances(stock, selection))
+                .extracting(Instance::weight)
+                .containsExactly(1.0);
+    }
+
+    private double weight(Viewer viewer) {
+        return core.discovery.instances(orders, Selection.of("", viewer)).stream()
+                .filter(each -> each.ip().equals(IP))
+                .findFirst()
+                .orElseThrow()
+                .weight();
+    }
+}
