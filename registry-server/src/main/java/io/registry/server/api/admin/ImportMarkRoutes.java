@@ -8,10 +8,12 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;
+import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
+import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.Params;
 import io.registry.server.http.RecordJson;
@@ -28,6 +30,9 @@ final class ImportMarkRoutes {
     private static final int REMOTE_MAX = 300;
     private static final int FINGERPRINT_MAX = 128;
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
+    private static final Param.Given<Boolean> CONSISTENT = Param.bool(
+                    "consistent", "If true, shows every write that any member has acknowledged. This needs a majority.")
+            .orElse(false);
 
     record ImportMarks(List<ImportMark> marks) {}
 
@@ -47,10 +52,16 @@ final class ImportMarkRoutes {
     }
 
     private Operation listOperation(Routes routes) {
+        Handler list = routes.limited(this::list);
         return Operation.of(
                         "Lists the fingerprints that items had when they were last equal here and in another registry.",
-                        routes.limited(this::list))
-                .params(PAGING)
+                        call -> {
+                            if (call.params().get(CONSISTENT)) {
+                                call.await(log.catchUp());
+                            }
+                            return list.handle(call);
+                        })
+                .params(PAGING, CONSISTENT)
                 .returns(Page.class, ImportMark.class);
     }
 

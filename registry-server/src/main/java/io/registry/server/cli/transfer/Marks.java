@@ -42,10 +42,12 @@ final class Marks {
 
     /** Goes on without marks only if the server is too old for them, or the user is not its administrator. */
     void load() throws RemoteException, InterruptedException {
+        // A lagging member's mark would replace a newer one. Only a run that writes here must have a majority anyway.
+        boolean consistent = options.imports() && !options.dryRun();
         try {
             own
                     .list(
-                            Call.get(PATH),
+                            Call.get(PATH).with("consistent", consistent),
                             row -> new ImportMark(
                                     Json.text(row, "item"), Json.text(row, "remote"), Json.text(row, "fingerprint")),
                             ImportMark::item)
