@@ -120,6 +120,11 @@ final class Bootstrap<D> {
         }
     }
 
+    /** Counts progress anew, because the load has grown. */
+    void moreToLoad() {
+        leastLeft = Long.MAX_VALUE;
+    }
+
     /** Makes the node ready if possible; returns true only on that transition. */
     boolean readyNow(long nowMillis, boolean allPeersSeen, boolean settledPeer, boolean loaded) {
         if (state.isReady()) {

@@ -59,6 +59,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private List<NodeId> candidates;
     private boolean leaving;
     private boolean running;
+    private int repeatedLoads;
 
     /** Whether the digest timer runs. It stops when there are no peers. */
     private volatile boolean ticking;
@@ -114,8 +115,10 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             ownership.ownerDown(gone, null);
         }
         for (NodeId other : members.others()) {
-            views.computeIfAbsent(
-                    other, id -> new PeerView<>(node.sync().ackTimeout().toMillis(), !bootstrap.isReady()));
+            if (!views.containsKey(other)) {
+                views.put(other, new PeerView<>(node.sync().ackTimeout().toMillis(), !bootstrap.isReady()));
+                bootstrap.moreToLoad();
+            }
         }
         updateCandidates();
         if (running && !ticking) {
@@ -487,6 +490,10 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private void loadAgain() {
         if (bootstrap.isReady() || !node.isEnabled(Rule.ORPHANS_TO_LOADING)) {
             return;
+        }
+        // Bounded, or a member that keeps failing would keep this node unready for ever.
+        if (repeatedLoads++ < views.size()) {
+            bootstrap.moreToLoad();
         }
         for (Member member : members.snapshots(now())) {
             if (member.up()) {
