@@ -134,11 +134,12 @@ final class StoreStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
-    /** Called when the leader's snapshot has arrived whole, before Ratis installs it. */
+    /** Called when the leader's snapshot has arrived whole, before Ratis installs it. After a failure the leader sends it again. */
     @Override
     public void pause() {
         compaction.exclusively(() -> {
             try {
+                segments().awaitFiles();
                 files.syncTransfers();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -168,8 +169,12 @@ final class StoreStateMachine extends BaseStateMachine {
     void eraseIfDue() {
         Compaction.Position now = compacted.position();
         if (now != null) {
-            erasure.step(now, new Segments(getServer().join(), getGroupId()));
+            erasure.step(now, segments());
         }
+    }
+
+    private Segments segments() {
+        return new Segments(getServer().join(), getGroupId());
     }
 
     /** Runs a step while no snapshot is being written. Blocks. */

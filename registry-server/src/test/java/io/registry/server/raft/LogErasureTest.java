@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.persistent.ConfigEdit;
@@ -11,6 +12,7 @@ import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.FileSearch;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -134,6 +136,44 @@ class LogErasureTest {
 
             assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(10));
         }
+    }
+
+    /** Takes the steps of Ratis for a leader's snapshot, while its thread for files is behind. */
+    @Test
+    void aSnapshotThatArrivesDuringAnErasureLeavesNoSegmentBehind() throws Exception {
+        try (LogFixture log = LogFixture.open(directory)) {
+            leak(log);
+            RaftMember member = (RaftMember) field(field(log.log, "current"), "member");
+            var division = member.server().getDivision(member.machine().getGroupId());
+            Segments segments = new Segments(member.server(), member.machine().getGroupId());
+            long last = segments.lastIndex();
+            Thread install = new Thread(() -> {
+                synchronized (division) {
+                    member.machine().pause();
+                    var unused = division.getRaftLog().onSnapshotInstalled(last);
+                }
+            });
+
+            // The thread needs this monitor to finish the closing of a segment.
+            synchronized (field(field(division.getRaftLog(), "fileLogWorker"), "writeTasks")) {
+                segments.closeOpen();
+                segments.deleteUpTo(last);
+                install.start();
+                Await.until(
+                        "installed, or waiting",
+                        STATED,
+                        () -> !install.isAlive() || install.getState() == Thread.State.TIMED_WAITING);
+            }
+            install.join();
+
+            awaitErased(RaftMember.directory(LogFixture.config(directory)).resolve("current"));
+        }
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return requireNonNull(field.get(owner));
     }
 
     private void leak(LogFixture log) {
