@@ -3,7 +3,10 @@ package io.registry.server.console;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Principal;
+import io.registry.server.auth.Rule;
 import io.registry.server.http.Access;
+import io.registry.server.http.AccessGuard;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -31,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +53,8 @@ import org.slf4j.LoggerFactory;
  * {@code /v3/admin/core/watch}: follows read calls, and writes a line whenever the response to one of them changes. Each
  * call is authorized like a request of its own, and again while the stream lasts. Not in Nacos.
  *
- * <p><b>Threading</b>: thread-safe. An open stream holds no thread, and no timer runs without one.
+ * <p><b>Threading</b>: thread-safe. An open stream holds no thread, and no timer runs without one. A password or a
+ * JWT may have to wait for its source, so it is checked on threads that deliver no lines.
  */
 final class ChangeStreams {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeStreams.class);
@@ -63,6 +68,9 @@ final class ChangeStreams {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
+    /** A stream whose check takes longer is closed, so that no outage delays a revocation. */
+    private static final Duration CHECK_MAX = Duration.ofSeconds(10);
+
     private static final Param<String> CALL = Param.text(
                     "call",
                     "The path and query of an admin query, such as /v3/admin/ns/catalog?search=db. Repeat it for up to "
@@ -74,6 +82,7 @@ final class ChangeStreams {
 
     private final AuthFilter auth;
     private final ScheduledExecutorService threads;
+    private final Executor slowChecks;
     private final LongSupplier nanos;
     private final WatchScheduler local;
 
@@ -89,10 +98,11 @@ final class ChangeStreams {
     private long checkedAt;
     private volatile boolean stopping;
 
-    /** {@code threads} needs seven threads, and must discard tasks after its shutdown. */
+    /** {@code threads} needs seven threads. Both executors must discard tasks after their shutdown. */
     ChangeStreams(
             AuthFilter auth,
             ScheduledExecutorService threads,
+            Executor slowChecks,
             LongSupplier nanos,
             LongSupplier threadCpuNanos,
             int streamsMax,
@@ -104,6 +114,7 @@ final class ChangeStreams {
         this.unreadLines = new ResponseBudget(UNREAD_BYTES_MAX, new LongAdder(), nanos);
         this.auth = auth;
         this.threads = threads;
+        this.slowChecks = slowChecks;
         this.nanos = nanos;
         this.local = new WatchScheduler(threads, nanos, threadCpuNanos);
         this.acrossMembers = new WatchScheduler(threads, nanos, threadCpuNanos);
@@ -122,7 +133,7 @@ final class ChangeStreams {
     /** Ends all streams, which would otherwise delay the shutdown. */
     public void close() {
         stopping = true;
-        watchers.forEach(watcher -> watcher.stream().close());
+        watchers.forEach(watcher -> watcher.stream.close());
     }
 
     private Operation openOperation(Routes routes, Function<HttpCall, LongSupplier> versions) {
@@ -185,7 +196,7 @@ final class ChangeStreams {
         List<Follower> followers = IntStream.range(0, targets.size())
                 .mapToObj(i -> new Follower(i, targets.get(i), stream))
                 .toList();
-        Watcher watcher = new Watcher(stream, followers, nanos.getAsLong(), TimeUnit.SECONDS.toNanos(seconds));
+        Watcher watcher = new Watcher(stream, followers, TimeUnit.SECONDS.toNanos(seconds));
         watchers.add(watcher);
         stream.start(() -> begin(watcher), () -> {
             watchers.remove(watcher);
@@ -218,10 +229,10 @@ final class ChangeStreams {
     }
 
     private void begin(Watcher watcher) {
-        watcher.followers().forEach(Follower::start);
+        watcher.followers.forEach(Follower::start);
         if (stopping || !watchers.contains(watcher)) {
-            watcher.followers().forEach(Follower::stop);
-            watcher.stream().close();
+            watcher.followers.forEach(Follower::stop);
+            watcher.stream.close();
         }
         scheduleTick();
     }
@@ -285,15 +296,59 @@ final class ChangeStreams {
         Object key() {
             return List.of(call.caller(), text);
         }
+
+        /** Returns whether the caller has sent a password or a JWT, rather than a token of this registry. */
+        boolean mayWait() {
+            Principal caller = call.caller();
+            boolean password =
+                    AccessGuard.attempt(Rule.ANY_USER, call).credentials().password() != null;
+            return caller.isKnown() && caller.token() == null && (password || caller.roles() != null);
+        }
     }
 
-    private record Watcher(LineStream stream, List<Follower> followers, long openedAt, long timeoutNanos) {
+    /** One stream. Only the tick calls {@link #check}. */
+    private final class Watcher {
+        private final LineStream stream;
+        private final List<Follower> followers;
+        private final long openedAt = nanos.getAsLong();
+        private final long timeoutNanos;
+        private final Executor checks;
+        private volatile boolean checking;
+        private long checkBeganAt;
+
+        Watcher(LineStream stream, List<Follower> followers, long timeoutNanos) {
+            this.stream = stream;
+            this.followers = followers;
+            this.timeoutNanos = timeoutNanos;
+            this.checks = followers.stream().anyMatch(each -> each.target.mayWait()) ? slowChecks : Runnable::run;
+        }
+
         void check(long now) {
-            followers.forEach(Follower::reauthorize);
-            if (timeoutNanos > 0 && now - openedAt >= timeoutNanos) {
+            if (!checking) {
+                checking = true;
+                checkBeganAt = now;
+                checks.execute(this::reauthorize);
+            }
+            if (now - checkBeganAt >= CHECK_MAX.toNanos() || (timeoutNanos > 0 && now - openedAt >= timeoutNanos)) {
                 stream.close();
             } else {
                 stream.offer(KEEP_ALIVE);
+            }
+        }
+
+        private void reauthorize() {
+            try {
+                if (watchers.contains(this)) {
+                    followers.forEach(Follower::reauthorize);
+                }
+                checking = false;
+            } catch (RegistryException e) {
+                // Neither allowed nor denied: the caller may open a new stream.
+                LOG.debug("stream closed, its credentials cannot be checked now", e);
+                stream.close();
+            } catch (RuntimeException e) {
+                LOG.error("stream closed, its check has failed", e);
+                stream.close();
             }
         }
     }
@@ -332,14 +387,7 @@ final class ChangeStreams {
         void reauthorize() {
             // What an anonymous caller may do changes only with a restart.
             if (refusal == null && target.call().caller().isKnown()) {
-                try {
-                    refusal =
-                            auth.decide(target.route().access(), target.call()).refusal();
-                } catch (RegistryException e) {
-                    // Neither allowed nor denied: the caller may open a new stream.
-                    LOG.debug("stream closed, its password cannot be checked now", e);
-                    stream.close();
-                }
+                refusal = auth.decide(target.route().access(), target.call()).refusal();
             }
             if (refusal != null) {
                 refuse();

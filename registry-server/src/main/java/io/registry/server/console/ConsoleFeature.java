@@ -65,6 +65,7 @@ public final class ConsoleFeature implements Feature {
         streams = new ChangeStreams(
                 auth,
                 node.threads().scheduler("registry-streams", 7),
+                node.threads().scheduler("registry-stream-checks", 4),
                 node.nanos(),
                 cluster::causedCpuNanos,
                 streamsMax,
