@@ -109,6 +109,11 @@ public final class AccessPolicy {
         return token == null || token.isExpired(wallMillis.getAsLong());
     }
 
+    /** Returns the time by which credentials expire. */
+    public long nowMillis() {
+        return wallMillis.getAsLong();
+    }
+
     /** Returns the ids of the API tokens that have not ended. */
     public Set<String> validTokenIds() {
         long now = wallMillis.getAsLong();
@@ -256,6 +261,11 @@ public final class AccessPolicy {
     /** Returns whether a list may show a resource to a caller. Denials are neither counted nor reported. */
     public boolean mayInspect(Principal caller, Resource resource) {
         return config.operators() != AccessConfig.Login.REQUIRED || allows(caller, Rule.INSPECT, resource);
+    }
+
+    /** Returns whether the metrics may name a resource to a caller. Open metrics are the same for everybody. */
+    public boolean mayMeasure(Principal caller, Resource resource) {
+        return config.metrics() != AccessConfig.Login.REQUIRED || mayInspect(caller, resource);
     }
 
     /** Returns whether a list may name a namespace to a caller: any permission within it suffices. */

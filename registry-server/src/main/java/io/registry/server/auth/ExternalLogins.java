@@ -162,7 +162,7 @@ public final class ExternalLogins {
         Accounts accounts = store.state().accounts();
         LoginSource.User user = bearer.user();
         String name = users.nameOf(source.name(), user.id(), user.login());
-        Identity identity = Identity.of(Principal.user(name).withRoles(groupRoles.of(user)));
+        Identity identity = Identity.of(Principal.user(name).withRoles(groupRoles.of(user), bearer.endMillis()));
         verified.put(key(token), new Verified(token, bearer, new WeakReference<>(accounts), identity));
         return identity;
     }

@@ -23,7 +23,7 @@ public interface LoginSource {
     record User(String id, String login, Set<String> groups) {}
 
     /** A verified bearer token. {@code valid} is asked at every call, and turns false when the token or its key ends. */
-    record Bearer(User user, BooleanSupplier valid) {}
+    record Bearer(User user, long endMillis, BooleanSupplier valid) {}
 
     /** {@code problem} says why the last request to the source failed; null if it did not. */
     record Status(String name, String address, @Nullable String problem) {}

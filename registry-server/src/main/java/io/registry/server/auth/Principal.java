@@ -11,14 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param name the user name or node id; empty if anonymous
  * @param token the API token that the user acts through, if any
  * @param roles those that the credential itself proves, in place of the stored roles from groups; otherwise null
+ * @param provenUntilMillis when that credential expires; otherwise {@link #NO_END}
  */
 public record Principal(
         Kind kind,
         String name,
         @Nullable Token token,
-        @Nullable Set<String> roles) {
+        @Nullable Set<String> roles,
+        long provenUntilMillis) {
 
-    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", null, null);
+    public static final long NO_END = Long.MAX_VALUE;
+
+    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", null, null, NO_END);
 
     public enum Kind {
         ANONYMOUS,
@@ -31,20 +35,21 @@ public record Principal(
     public record Token(String id, String name, boolean readOnly) {}
 
     public static Principal of(ApiToken token) {
-        return new Principal(Kind.USER, token.user(), new Token(token.id(), token.name(), token.readOnly()), null);
+        return new Principal(
+                Kind.USER, token.user(), new Token(token.id(), token.name(), token.readOnly()), null, NO_END);
     }
 
     public static Principal user(String name) {
-        return new Principal(Kind.USER, name, null, null);
+        return new Principal(Kind.USER, name, null, null, NO_END);
     }
 
     public static Principal node(String id) {
-        return new Principal(Kind.NODE, id, null, null);
+        return new Principal(Kind.NODE, id, null, null, NO_END);
     }
 
-    /** Returns an external user who has these roles, and needs no stored account. */
-    public Principal withRoles(Set<String> proven) {
-        return new Principal(kind, name, token, Set.copyOf(proven));
+    /** Returns an external user who has these roles until a time, and needs no stored account. */
+    public Principal withRoles(Set<String> proven, long untilMillis) {
+        return new Principal(kind, name, token, Set.copyOf(proven), untilMillis);
     }
 
     public boolean isReadOnly() {

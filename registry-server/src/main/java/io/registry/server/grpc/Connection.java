@@ -55,6 +55,7 @@ final class Connection {
     private final long openedNanos;
     private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     private final AtomicLong unfinishedBytes = new AtomicLong();
+    private final AtomicLong firstExpiry = new AtomicLong(Principal.NO_END);
     private final OutboundResponses answers;
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
@@ -160,7 +161,21 @@ final class Connection {
     void usedBy(Principal caller) {
         if (caller.isKnown() && !caller.equals(user)) {
             user = caller;
+            firstExpiry.accumulateAndGet(caller.provenUntilMillis(), Math::min);
         }
+    }
+
+    /** Returns true once after a JWT that this connection has used expires. */
+    boolean takeExpiry(long nowMillis) {
+        if (firstExpiry.get() > nowMillis) {
+            return false;
+        }
+        firstExpiry.set(Principal.NO_END);
+        long next = user.provenUntilMillis();
+        if (next > nowMillis) {
+            firstExpiry.accumulateAndGet(next, Math::min);
+        }
+        return true;
     }
 
     Principal user() {

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
  * client may reconnect with its remaining permissions. A changed password or an expired login closes nothing, because
  * that would take running applications down.
  *
- * <p>A round looks only at API tokens. After accounts change or a token ends, every connection is checked twice: it
+ * <p>An idle client does not show that it has renewed its JWT. So at the expiry it is asked to reconnect, which keeps
+ * its instances listed and has everything authorized anew. The old connection is closed in any case.
+ *
+ * <p>A round looks only at API tokens and JWTs. After accounts change or a token ends, every connection is checked twice: it
  * knows only its last caller, and may hold what an earlier one was granted.
  *
  * <p><b>Threading</b>: rounds run on the timer, one at a time.
@@ -35,6 +38,8 @@ import org.slf4j.LoggerFactory;
 final class RightsWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(RightsWatch.class);
+
+    private static final Duration RECONNECT_WITHIN = Duration.ofSeconds(10);
 
     private final Duration every;
     private final ConnectionManager manager;
@@ -94,7 +99,33 @@ final class RightsWatch {
             manager.all().stream().filter(each -> policy.hasEnded(each.user())).forEach(unchecked::add);
         }
         Set<Connection> pending = unchecked;
+        long nowMillis = policy.nowMillis();
+        for (Connection connection : manager.all()) {
+            if (connection.takeExpiry(nowMillis)) {
+                if (connection.user().provenUntilMillis() > nowMillis) {
+                    // The later credential may allow less.
+                    pending.add(connection);
+                } else {
+                    renew(connection);
+                }
+            }
+        }
         pending.forEach(connection -> check(connection, pending));
+    }
+
+    private void renew(Connection connection) {
+        if (!manager.reset(connection.client(), null, 0)) {
+            return;
+        }
+        timer.after(RECONNECT_WITHIN, () -> {
+            if (!stopped && connection.registered()) {
+                LOG.info(
+                        "connection closed, its JWT has expired: user={} client={}",
+                        connection.user().label(),
+                        connection.client());
+                manager.evict(connection, Status.UNAUTHENTICATED.withDescription("token expired!"));
+            }
+        });
     }
 
     private void check(Connection connection, Set<Connection> from) {

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -105,6 +106,7 @@ final class Provider implements LoginSource {
                 .getEpochSecond();
         return new Bearer(
                 user(verified.claims().getClaims()),
+                TimeUnit.SECONDS.toMillis(end),
                 () -> wallMillis.getAsLong() / 1000 < end
                         && discovery.current(false).keys() == keys);
     }

@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.service.Selection;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +88,29 @@ class RightsWatchTest {
         node.core.time.advance(EVERY.multipliedBy(3));
 
         assertThat(node.manager.all()).filteredOn(Connection::registered).containsExactly(permitted);
+    }
+
+    private Principal jwt(int seconds, String... roles) {
+        return Principal.user("oidc/app").withRoles(Set.of(roles), node.core.time.wallMillis() + seconds * 1_000L);
+    }
+
+    @Test
+    void aSubscriptionOutlastsItsJwtOnlyWhileALaterOneAllowsIt() {
+        Connection idle = connect(jwt(10, Account.ADMIN_ROLE));
+        Connection renewed = connect(jwt(10, Account.ADMIN_ROLE));
+        Connection demoted = connect(jwt(10, Account.ADMIN_ROLE));
+        node.core.time.advance(EVERY.multipliedBy(5));
+        renewed.usedBy(jwt(60, Account.ADMIN_ROLE));
+        demoted.usedBy(jwt(60));
+
+        node.core.time.advance(EVERY.multipliedBy(10));
+        assertThat(node.manager.all()).filteredOn(Connection::registered).containsOnly(idle, renewed);
+
+        node.core.time.advance(EVERY.multipliedBy(10));
+        assertThat(node.manager.all()).filteredOn(Connection::registered).containsOnly(renewed);
+
+        node.core.time.advance(EVERY.multipliedBy(60));
+        assertThat(node.manager.count()).isZero();
     }
 
     /** More connections than commands may wait: the loop refuses some of the looks, and there is no other occasion. */

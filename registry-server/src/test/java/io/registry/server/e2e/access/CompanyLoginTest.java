@@ -22,6 +22,7 @@ import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.Message;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
@@ -31,6 +32,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -338,6 +340,32 @@ class CompanyLoginTest {
                         "application/json"),
                 200,
                 "");
+    }
+
+    @Test
+    void aConnectionIsAskedToReconnectWhenItsJwtExpires() throws Exception {
+        try (NamingClient idle = NamingClient.on(cluster.node(0).port());
+                NamingClient renewing = NamingClient.on(cluster.node(0).port())) {
+            // The allowance for clocks leaves it five seconds.
+            String brief = provider.jwt(provider.claims("brief", "dev")
+                    .expirationTime(Date.from(Instant.now().minusSeconds(25))));
+            subscribe(renewing, brief);
+            subscribe(idle, brief);
+            subscribe(renewing, provider.jwt(provider.claims("brief", "dev")));
+
+            Await.until("expired", SOON, () -> at.list(brief).statusCode() == 403);
+
+            idle.connection().awaitPush("ConnectResetRequest");
+            assertThat(renewing.connection().ended()).isFalse();
+        }
+    }
+
+    private static void subscribe(NamingClient client, String token) {
+        String body = client.body("orders", "subscribe", true, "clusters", "");
+        assertThat(client.connection()
+                        .request("SubscribeServiceRequest", body, Map.of("accessToken", token))
+                        .resultCode())
+                .isEqualTo(200);
     }
 
     @Test
