@@ -58,11 +58,13 @@ groups:
         annotations:
           summary: "{{ $labels.service_name }} ({{ $labels.namespace_id }}, {{ $labels.group_name }}) has subscribers and no serving instance"
       - alert: RegistryManyServicesDown
-        expr: max without (instance, pod) (registry_services_down) > 100
+        expr: >-
+          max without (instance, pod) (registry_services_down
+          - (count without (namespace_id, group_name, service_name) (registry_service_down) or registry_services_down * 0)) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} services have subscribers and no serving instance; only 100 have an alert of their own"
+          summary: "{{ $value }} unnamed services have subscribers and no serving instance; at most 100 are named, if Prometheus may discover them"
       - alert: RegistryServiceUnhealthy
         expr: max without (instance, pod) (registry_problem_severity{kind="unhealthy"}) >= 2
         for: 5m

@@ -20,6 +20,20 @@ tests:
       - {alertname: RegistryServiceDown, eval_time: 2m, exp_alerts: *orders}
       - {alertname: RegistryServiceDown, eval_time: 5m}
 
+  - name: only the outages without a series of their own are counted
+    interval: 1m
+    input_series:
+      - {series: 'registry_services_down{instance="a"}', values: 1x5 3x5}
+      - {series: 'registry_service_down{instance="a",namespace_id="prod",group_name="SHOP",service_name="orders"}', values: 1x11}
+    alert_rule_test:
+      - {alertname: RegistryManyServicesDown, eval_time: 5m}
+      - alertname: RegistryManyServicesDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 2 unnamed services have subscribers and no serving instance; at most 100 are named, if Prometheus may discover them
+
   - name: a lost job is an alert
     interval: 1m
     promql_expr_test:
@@ -32,7 +46,7 @@ tests:
     input_series:
       - {series: 'up{job="registry"}', values: 1x20 0x20}
       - {series: 'registry_ready', values: 1x20 0x20}
-      - {series: 'registry_services_down', values: 100x20 101x20}
+      - {series: 'registry_services_down', values: 0x20 1x20}
       - {series: 'registry_problem_severity{kind="unhealthy"}', values: 1x20 2x20}
       - {series: 'registry_loss_guard_held', values: 0x20 9x20}
       - {series: 'registry_loop_busy_seconds_total', values: 0+30x20 655+55x20}

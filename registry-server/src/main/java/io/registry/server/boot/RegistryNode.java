@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.registry.server.api.admin.NodeInfo;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AdminBootstrap;
 import io.registry.server.core.Core;
 import io.registry.server.core.balance.Rebalancer;
@@ -82,6 +83,7 @@ final class RegistryNode {
             Routes routes,
             DatumServlet datum,
             AuthFilter auth,
+            AccessPolicy policy,
             HttpCapacity capacity,
             TlsCertificates tls,
             String run,
@@ -168,6 +170,7 @@ final class RegistryNode {
                 routes,
                 state.datum(),
                 auth.http(),
+                auth.policy(),
                 capacity.http,
                 base.tls(),
                 base.identity().id() + "-" + base.identity().incarnation(),

@@ -1,6 +1,8 @@
 package io.registry.server.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.registry.server.auth.Principal;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.http.Routes;
 import io.registry.server.http.servlet.ActuatorGuard;
@@ -13,6 +15,7 @@ import io.registry.server.http.servlet.RootRedirect;
 import io.registry.server.http.servlet.TomcatProtocol;
 import io.registry.server.http.servlet.UnreadBodies;
 import io.registry.server.net.ip.IpNetworks;
+import io.registry.server.metrics.VisibleSeries;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.Settings;
@@ -27,6 +30,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.tomcat.util.descriptor.web.LoginConfig;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -51,6 +55,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.filter.RequestContextFilter;
 
 /** All that Spring does for a {@link RegistryNode}: it supplies the settings, Tomcat, and the actuator's endpoints. */
@@ -180,6 +186,18 @@ class WebEdge {
                 new FilterRegistrationBean<>(new ActuatorGuard(node.web().auth()));
         registration.addServletNames("dispatcherServlet");
         return registration;
+    }
+
+    /** The node is looked up late, because it needs the meters. */
+    @Bean
+    PrometheusRegistry prometheusRegistry(ObjectProvider<RegistryNode> node) {
+        return new VisibleSeries(service -> {
+            RequestAttributes request = RequestContextHolder.getRequestAttributes();
+            return request != null
+                    && request.getAttribute(ActuatorGuard.CALLER, RequestAttributes.SCOPE_REQUEST)
+                            instanceof Principal caller
+                    && node.getObject().web().policy().mayMeasure(caller, service);
+        });
     }
 
     /** Parameters that cannot be decoded are the caller's mistake; the servlet of the probes would answer with 500. */

@@ -8,6 +8,11 @@ import java.util.function.Consumer;
 /** Counts the services that are down, and gives the oldest a series each, so that an alert can name them. */
 public final class OutageMeters {
 
+    // On Kubernetes, Prometheus gives every target the labels namespace and service.
+    static final String NAMESPACE = "namespace_id";
+    static final String GROUP = "group_name";
+    static final String SERVICE = "service_name";
+
     /** Clients choose the names of services, so the series need a bound. The alert rules repeat it. */
     private static final int SERIES_MAX = 100;
 
@@ -22,10 +27,7 @@ public final class OutageMeters {
                 .toList()));
     }
 
-    /** On Kubernetes, Prometheus gives every target the labels {@code namespace} and {@code service}. */
     private static String[] tags(ServiceKey service) {
-        return new String[] {
-            "namespace_id", service.namespace(), "group_name", service.group(), "service_name", service.name()
-        };
+        return new String[] {NAMESPACE, service.namespace(), GROUP, service.group(), SERVICE, service.name()};
     }
 }

@@ -95,6 +95,28 @@ class ConsoleCallsTest implements NamingCallsContract {
     }
 
     @Test
+    void theMetricsNameAnOutageOnlyToThoseWhoMaySeeTheService() {
+        AdminApi owner = here.reader("owner", "public:*:naming/fallen");
+        AdminApi stranger = here.reader("stranger", "elsewhere:*:*");
+        here.register("fallen", "127.46.0.1", "");
+        try (Application consumer = Application.connect(here, "shop", "127.46.0.2")) {
+            consumer.subscribe("fallen", "");
+            here.remove("fallen", "127.46.0.1");
+
+            for (String path : List.of("", "?includedNames=registry_service_down,registry_services_down")) {
+                String metrics = "../actuator/prometheus" + path;
+                Await.until(
+                        "the outage",
+                        AdminApi.WAIT,
+                        () -> owner.exchange("GET", metrics).body().contains("service_name=\"fallen\""));
+                assertThat(stranger.exchange("GET", metrics).body())
+                        .containsPattern("registry_services_down [1-9]")
+                        .doesNotContain("fallen");
+            }
+        }
+    }
+
+    @Test
     void theCatalogIsSearchedSortedAndPagedWithinTheUsersRights() {
         here.register("cat-a", "127.1.0.1", "");
         here.register("cat-b", "127.1.0.1", "");

@@ -1,6 +1,7 @@
 package io.registry.server.http.servlet;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.http.Access;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.ErrorPage;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading</b>: stateless.
  */
 public final class ActuatorGuard implements Filter {
+
+    /** The attribute of an authorized request that holds its {@code Principal}. */
+    public static final String CALLER = ActuatorGuard.class.getName() + ".caller";
 
     private static final Set<String> OPEN =
             Set.of("/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness");
@@ -65,7 +69,9 @@ public final class ActuatorGuard implements Filter {
                     Params.parse(request.getQueryString(), new byte[0]),
                     request::getHeader,
                     request.getRemoteAddr());
-            String why = auth.decide(Access.METRICS, call).refusal();
+            AccessPolicy.Decision decision = auth.decide(Access.METRICS, call);
+            request.setAttribute(CALLER, decision.principal());
+            String why = decision.refusal();
             return why == null ? null : ErrorPage.of(403, why, uri);
         } catch (RegistryException e) {
             return NacosDialect.V1.error(e.code(), e.getMessage());
