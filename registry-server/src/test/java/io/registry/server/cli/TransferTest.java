@@ -34,7 +34,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -588,15 +587,16 @@ class TransferTest {
     void followingTakesNoOldMarkFromALaggingMember() throws IOException {
         String namespace = there.newNamespace();
         there.publish(namespace, "a", "first");
-        AtomicReference<String> oldMarks = new AtomicReference<>("");
+        CompletableFuture<String> oldMarks = new CompletableFuture<>();
         try (Stub lagging = new Stub(exchange -> {
                     String call = exchange.getRequestMethod() + " " + exchange.getRequestURI();
                     boolean lags = call.startsWith("GET") && call.contains(MARKS) && !call.contains("consistent=true");
-                    Stub.forward(exchange, here, body -> lags && !oldMarks.get().isEmpty() ? oldMarks.get() : body);
+                    Stub.forward(exchange, here, body -> lags ? oldMarks.getNow(body) : body);
                 });
                 TransferRun run = importing(there.address(), lagging.address(), namespace, "--follow --interval=1")) {
             run.awaitOutput("following changes");
-            oldMarks.set("{\"code\":0,\"data\":" + here.call(Call.get(MARKS).with("pageSize", 500)) + "}");
+            oldMarks.complete(
+                    "{\"code\":0,\"data\":" + here.call(Call.get(MARKS).with("pageSize", 500)) + "}");
             there.publish(namespace, "a", "second");
             run.awaitOutput("/G/a: copied");
             // A conflict makes it read the marks again.
