@@ -22,7 +22,7 @@ import org.springframework.util.ObjectUtils;
 /**
  * The values that some property sources give, for finding out what a change affects.
  *
- * <p><b>Threading</b>: immutable after construction.
+ * <p><b>Threading</b>: one thread adds sources; any may read afterwards.
  */
 final class PropertyValues {
 
@@ -65,7 +65,8 @@ final class PropertyValues {
         return ConfigurationPropertyName.adapt(key, '.');
     }
 
-    private void add(PropertySource<?> source) {
+    /** Adds a source below the others. */
+    void add(PropertySource<?> source) {
         if (source instanceof CompositePropertySource composite) {
             composite.getPropertySources().forEach(this::add);
         } else if (source instanceof EnumerablePropertySource<?> listed) {

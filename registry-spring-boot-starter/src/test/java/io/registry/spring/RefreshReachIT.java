@@ -327,6 +327,15 @@ class RefreshReachIT extends WithImports {
     }
 
     @Test
+    void anImportWhosePlaceholdersExpandTooFarAcrossEntriesFailsTheStart() {
+        publish("shared.properties", doubling("a", "b"));
+        publish(ORDERS, doubling("b", "a") + "spring.config.import=${b60}");
+
+        assertThatThrownBy(() -> start("registry:shared.properties,registry:" + ORDERS))
+                .hasMessageContaining("placeholders that expand too far");
+    }
+
+    @Test
     void aPlaceholderFollowsAnOverrideInAnotherSpelling() {
         String base = "max-size=1\nshop.limit=${max-size}\n#---\n";
         App app = startWith(Global.class, base + "maxSize=2");
