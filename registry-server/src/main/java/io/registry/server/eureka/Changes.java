@@ -78,10 +78,20 @@ final class Changes {
         for (Iterator<Change> oldest = latest.values().iterator(); left > bytesMax; oldest.remove()) {
             Change dropped = oldest.next();
             outdated.add(dropped.application());
-            gapNanos = dropped.atNanos();
+            gapNanos += Math.max(0, dropped.atNanos() - gapNanos);
             left -= dropped.bytes();
         }
         bytes = left;
+    }
+
+    /**
+     * Records changes that lead to {@code shown} from any part of {@code everything}. Clients that compare the hash fetch the
+     * list for a window instead, because that of another zone may have the same hash.
+     */
+    void restate(ApplicationList everything, ApplicationList shown, long nowNanos) {
+        record(ApplicationList.EMPTY, everything, nowNanos);
+        record(everything, shown, nowNanos);
+        gapNanos = nowNanos;
     }
 
     private void compare(String application, List<ListedInstance> before, List<ListedInstance> after, long nowNanos) {

@@ -10,6 +10,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import io.registry.server.eureka.EurekaBodies.ApplicationBody;
 import io.registry.server.eureka.EurekaBodies.ApplicationsBody;
 import io.registry.server.eureka.EurekaBodies.InstanceBody;
@@ -51,6 +52,9 @@ final class ListRoutes {
             Param.text("vip", "The virtual address, in any case.").required();
     private static final Param<String> REGIONS = Param.text("regions", "Has no effect: there is one region.");
 
+    private static final Param<String> ZONE =
+            Param.text("zone", "The caller's zone, if not that of its address: a defined one, or * for all instances.");
+
     private final Discovery discovery;
     private final Snapshots snapshots;
     private final Permissions permissions;
@@ -90,7 +94,7 @@ final class ListRoutes {
 
     private Operation allOperation(Input[] scope) {
         return read("Lists all instances.", "list", this::all, ApplicationsBody.class, scope)
-                .params(REGIONS);
+                .params(REGIONS, ZONE);
     }
 
     private Response all(HttpCall call) {
@@ -103,7 +107,7 @@ final class ListRoutes {
 
     private Operation deltaOperation(Input[] scope) {
         return read("Lists the changes of the last three minutes.", "delta", this::delta, ApplicationsBody.class, scope)
-                .params(REGIONS);
+                .params(REGIONS, ZONE);
     }
 
     /** The entries go with every hash, because Node's client ignores it. */
@@ -135,7 +139,7 @@ final class ListRoutes {
                         call -> vip(call, false),
                         ApplicationsBody.class,
                         scope)
-                .params(VIP, REGIONS);
+                .params(VIP, REGIONS, ZONE);
     }
 
     private Operation secureVipOperation(Input[] scope) {
@@ -145,7 +149,7 @@ final class ListRoutes {
                         call -> vip(call, true),
                         ApplicationsBody.class,
                         scope)
-                .params(VIP, REGIONS);
+                .params(VIP, REGIONS, ZONE);
     }
 
     private Response vip(HttpCall call, boolean secure) {
@@ -160,7 +164,7 @@ final class ListRoutes {
 
     private Operation applicationOperation(Input[] scope) {
         return read("Lists an application's instances.", "query", this::application, ApplicationBody.class, scope)
-                .params(APP);
+                .params(APP, ZONE);
     }
 
     private Response application(HttpCall call) {
@@ -193,7 +197,8 @@ final class ListRoutes {
     }
 
     private Response anyInstance(HttpCall call) {
-        return one(call, snapshots.of(EurekaPaths.scope(call)).all().instances());
+        return one(
+                call, snapshots.of(EurekaPaths.scope(call), Viewer.WHOLE).all().instances());
     }
 
     private Response one(HttpCall call, Stream<ListedInstance> candidates) {
@@ -235,7 +240,14 @@ final class ListRoutes {
 
     private View view(HttpCall call) {
         Scope scope = EurekaPaths.scope(call);
-        Snapshot snapshot = snapshots.of(scope);
+        String zone = call.params().get(ZONE);
+        // Each zone has a watch, so invented ones must not take their place.
+        if (zone != null
+                && !zone.equals(Viewer.WHOLE_ZONE)
+                && !discovery.traffic().zones().containsKey(zone)) {
+            throw ZONE.refusal(zone, "a defined zone, or *");
+        }
+        Snapshot snapshot = snapshots.of(scope, Viewer.of(zone, call.remoteAddress()));
         return new View(snapshot, permissions.hidden(call, scope, snapshot.services()), Encoding.of(call));
     }
 

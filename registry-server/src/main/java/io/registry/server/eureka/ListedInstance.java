@@ -6,6 +6,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import io.registry.server.eureka.InstanceInfo.DataCenter;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
@@ -37,8 +38,9 @@ record ListedInstance(
      * Lists a service. An application that registers over two protocols is listed once. Names with a colon or a comma,
      * such as Dubbo's, are no vips: only Eureka's own instances are shown.
      */
-    static List<ListedInstance> of(ServiceView view) {
+    static List<ListedInstance> of(ServiceView view, Viewer viewer) {
         ServiceKey service = view.key();
+        Selection selection = Selection.of("", viewer);
         Map<InstanceKey, Instance> others = new LinkedHashMap<>();
         view.instancesWithoutEureka().forEach(each -> others.put(each.key(), each));
         Set<InstanceKey> covered = new HashSet<>();
@@ -49,16 +51,23 @@ record ListedInstance(
             if (twin != null && twin.healthy() && !MirrorIds.isCopy(twin) && isOutOfService(twin)) {
                 shown = shown.with(shown.weight(), false, shown.metadata());
             }
-            listed.add(ofEureka(service, shown, registered.metadata(), isHealthy(view, shown)));
+            listed.add(ofEureka(service, shown, registered.metadata(), isHealthy(view, selection, shown)));
             if (shown.healthy() || twin == null || !twin.healthy()) {
                 covered.add(shown.key());
             }
         }
         if (service.name().indexOf(':') < 0 && service.name().indexOf(',') < 0) {
             others.keySet().removeAll(covered);
-            others.values().forEach(each -> listed.add(of(service, each, isHealthy(view, each))));
+            others.values().forEach(each -> listed.add(of(service, each, isHealthy(view, selection, each))));
         }
+        String onlyZone = view.onlyZone(selection);
+        listed.removeIf(each -> !view.shows(each.instance(), onlyZone));
         return listed;
+    }
+
+    /** Lists a service whatever its traffic rule. */
+    static List<ListedInstance> of(ServiceView view) {
+        return of(view, Viewer.WHOLE);
     }
 
     /** Lists an instance of another protocol. The ids that Nacos clients see contain {@code #}, which would end a URL. */
@@ -74,8 +83,8 @@ record ListedInstance(
     }
 
     /** Also holds for an unhealthy instance of a service that has reached its protection threshold. */
-    private static boolean isHealthy(ServiceView view, Instance instance) {
-        return instance.healthy() || view.payload(Selection.ALL).reachProtectionThreshold();
+    private static boolean isHealthy(ServiceView view, Selection selection, Instance instance) {
+        return instance.healthy() || view.payload(selection).reachProtectionThreshold();
     }
 
     private static boolean isOutOfService(Instance instance) {

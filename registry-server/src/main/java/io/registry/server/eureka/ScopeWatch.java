@@ -3,6 +3,7 @@ package io.registry.server.eureka;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Viewer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,13 +13,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the snapshots of one scope: on demand, and at most one a second. A snapshot in which nothing has changed keeps
+ * Takes the snapshots of one scope for the consumers of one zone, or of none: on demand, and at most one a second. A snapshot in which nothing has changed keeps
  * its encoded responses.
  *
  * <p><b>Threading</b>: any thread. The lock guards {@link #services} and {@link #changes}, and lets one caller do the
@@ -39,6 +41,7 @@ final class ScopeWatch {
     private record Taken(Snapshot snapshot, long leastBytes, long atNanos) {}
 
     private final Scope scope;
+    private final Viewer viewer;
     private final Discovery discovery;
     private final LongSupplier nanos;
     private final ListLimit limit;
@@ -46,17 +49,21 @@ final class ScopeWatch {
     private final ReentrantLock lock = new ReentrantLock();
     private final Changes changes;
     private Map<ServiceKey, Service> services = Map.of();
+    private boolean restatesNext;
     private volatile @Nullable Taken latest;
     private volatile long usedNanos;
+    private final AtomicBoolean restates = new AtomicBoolean();
 
     ScopeWatch(
             Scope scope,
+            Viewer viewer,
             Discovery discovery,
             LongSupplier nanos,
             ListLimit limit,
             Documents documents,
             LongUnaryOperator roomForChanges) {
         this.scope = scope;
+        this.viewer = viewer;
         this.discovery = discovery;
         this.nanos = nanos;
         this.limit = limit;
@@ -80,6 +87,11 @@ final class ScopeWatch {
         return nanos.getAsLong() - usedNanos >= IDLE_MAX.toNanos();
     }
 
+    /** Prepares the next snapshot for clients whose list has come from another watch. */
+    void restate() {
+        restates.set(true);
+    }
+
     Documents documents() {
         return documents;
     }
@@ -89,7 +101,7 @@ final class ScopeWatch {
     }
 
     private boolean isRecent(Taken taken) {
-        return nanos.getAsLong() - taken.atNanos() < AGE_MAX.toNanos();
+        return nanos.getAsLong() - taken.atNanos() < AGE_MAX.toNanos() && !restates.get();
     }
 
     private Taken takeOnce() {
@@ -108,6 +120,7 @@ final class ScopeWatch {
 
     /** Maps only the services that have a new revision. */
     private Taken take(Snapshot before, long nowNanos) {
+        restatesNext |= restates.getAndSet(false);
         Map<ServiceKey, Service> current = new LinkedHashMap<>();
         boolean changed = false;
         long leastBytes = 0;
@@ -119,7 +132,7 @@ final class ScopeWatch {
             }
             Service service = known != null && known.revision() == view.revision()
                     ? known
-                    : new Service(view.revision(), ListedInstance.of(view));
+                    : new Service(view.revision(), ListedInstance.of(view, viewer));
             if (!service.instances().isEmpty()) {
                 changed |= known == null || !known.instances().equals(service.instances());
                 current.put(key, service);
@@ -137,9 +150,13 @@ final class ScopeWatch {
 
     private Snapshot next(Snapshot before, boolean changed, long nowNanos) {
         boolean expired = changes.expire(nowNanos);
-        if (changed) {
-            ApplicationList all = all();
+        if (changed || restatesNext) {
+            ApplicationList all = listOf(services);
             changes.record(before.all(), all, nowNanos);
+            if (restatesNext) {
+                restatesNext = false;
+                changes.restate(viewer.seesWhole() ? all : everything(), all, nowNanos);
+            }
             return snapshot(all, before.version() + 1, nowNanos);
         }
         if (expired) {
@@ -162,7 +179,19 @@ final class ScopeWatch {
         return new Snapshot(all, delta, keys, changes.isComplete(nowNanos), version, documents);
     }
 
-    private ApplicationList all() {
+    private ApplicationList everything() {
+        Map<ServiceKey, Service> whole = new LinkedHashMap<>();
+        for (ServiceKey key : services.keySet()) {
+            ServiceView view = discovery.service(key);
+            if (view != null && view.hasInstances()) {
+                whole.put(key, new Service(view.revision(), ListedInstance.of(view)));
+            }
+        }
+        whole.values().removeIf(service -> service.instances().isEmpty());
+        return listOf(whole);
+    }
+
+    private static ApplicationList listOf(Map<ServiceKey, Service> services) {
         Map<String, Map<String, ListedInstance>> byId = new HashMap<>();
         services.forEach((key, service) -> {
             Map<String, ListedInstance> application =

@@ -2,9 +2,11 @@ package io.registry.server.eureka;
 
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.Viewer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The snapshots of the scopes that clients ask for. Only a scope with services is watched, so invented URLs leave
@@ -20,36 +22,40 @@ final class Snapshots {
     private final Discovery discovery;
     private final LongSupplier nanos;
     private final ListLimit limit;
-    private final Map<Scope, ScopeWatch> watches = new ConcurrentHashMap<>();
+    private final Map<Scope, ZoneWatches> watches = new ConcurrentHashMap<>();
     private final Sweep sweep;
 
     Snapshots(Discovery discovery, RegistryLoop loop, LongSupplier nanos, ListLimit limit) {
         this.discovery = discovery;
         this.nanos = nanos;
         this.limit = limit;
-        this.sweep = new Sweep(loop, () -> watches.values().removeIf(ScopeWatch::isIdle), watches::isEmpty);
+        this.sweep = new Sweep(loop, () -> watches.values().removeIf(ZoneWatches::sweep), watches::isEmpty);
     }
 
-    Snapshot of(Scope scope) {
-        ScopeWatch watch = watches.get(scope);
-        if (watch != null) {
-            return watch.snapshot();
+    Snapshot of(Scope scope, Viewer viewer) {
+        ZoneWatches ofScope = watches.get(scope);
+        if (ofScope == null) {
+            if (discovery.keys(scope.namespace(), scope.group()).isEmpty()) {
+                return Snapshot.empty(new Documents(limit, size -> {}));
+            }
+            ofScope = watches.computeIfAbsent(scope, any -> new ZoneWatches(shownTo -> watch(scope, shownTo)));
+            sweep.schedule();
         }
-        if (discovery.keys(scope.namespace(), scope.group()).isEmpty()) {
-            return Snapshot.empty(new Documents(limit, size -> {}));
-        }
-        watch = watches.computeIfAbsent(
-                scope,
-                any -> new ScopeWatch(
-                        scope, discovery, nanos, limit, new Documents(limit, this::makeRoom), this::roomForChanges));
-        sweep.schedule();
-        return watch.snapshot();
+        return ofScope.of(viewer, discovery.traffic().hasNearby(scope.namespace()) ? discovery.zones() : null)
+                .snapshot();
+    }
+
+    private ScopeWatch watch(Scope scope, Viewer viewer) {
+        return new ScopeWatch(
+                scope, viewer, discovery, nanos, limit, new Documents(limit, this::makeRoom), this::roomForChanges);
+    }
+
+    private Stream<ScopeWatch> all() {
+        return watches.values().stream().flatMap(ZoneWatches::all);
     }
 
     long cachedBytes() {
-        return watches.values().stream()
-                .mapToLong(watch -> watch.documents().bytes())
-                .sum();
+        return all().mapToLong(watch -> watch.documents().bytes()).sum();
     }
 
     /**
@@ -58,9 +64,8 @@ final class Snapshots {
      */
     private long roomForChanges(long ownBytes) {
         long budget = Math.min(CHANGE_BYTES_MAX, limit.bytesMax() / 2);
-        long others =
-                watches.values().stream().mapToLong(ScopeWatch::changeBytes).sum() - ownBytes;
-        return Math.min(budget, Math.max(budget - others, budget / Math.max(1, watches.size())));
+        long others = all().mapToLong(ScopeWatch::changeBytes).sum() - ownBytes;
+        return Math.min(budget, Math.max(budget - others, budget / Math.max(1, all().count())));
     }
 
     /**
@@ -69,7 +74,7 @@ final class Snapshots {
      */
     private void makeRoom(long bytes) {
         if (cachedBytes() + bytes > 2 * limit.bytesMax()) {
-            watches.values().forEach(watch -> watch.documents().clear());
+            all().forEach(watch -> watch.documents().clear());
         }
     }
 }

@@ -183,6 +183,13 @@ final class NacosClient implements AutoCloseable {
         return hosts(call("pick", service, group, "")).get(0);
     }
 
+    /** Returns the share of so many picks from the followed list that go to an address. */
+    double share(String group, String service, String ip, int picks) {
+        return Double.parseDouble(call("count-picks", service, group, ip, String.valueOf(picks))
+                        .get(0))
+                / picks;
+    }
+
     /** @param name under which {@link #lists} tells what the listener was called with */
     void subscribe(String group, String service, String clusters, String name) {
         call("subscribe", service, group, clusters, name);

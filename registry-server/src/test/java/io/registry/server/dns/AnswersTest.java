@@ -9,12 +9,14 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.command.TrafficOperator;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.persistent.InstancePatch;
 import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.persistent.TrafficRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +56,26 @@ class AnswersTest {
             assertThat(dns.addresses("orders")).containsExactly(ONE);
             assertThat(dns.answers("orders", Type.SRV)).hasSize(1);
         }
+    }
+
+    @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
+    void answersFollowTheTrafficRuleButAreNeverEmptiedByIt() {
+        TrafficOperator traffic = dns.core.operators.traffic();
+
+        traffic.putZone(
+                new io.registry.server.core.persistent.Zone("here", List.of("127.0.0.1", ONE + "/32", "10.0.0.3")));
+        traffic.putZone(new io.registry.server.core.persistent.Zone("there", List.of(TWO, "fd00::/8")));
+        dns.publish(ORDERS, Instance.of(ONE, 80), Instance.of(TWO, 80), Instance.of("fd00::1", 80));
+        traffic.putRule(ORDERS, new TrafficRule(true, 1, 0, 60));
+
+        assertThat(dns.addresses("orders")).containsExactly(ONE);
+        assertThat(dns.answers("orders", Type.AAAA)).hasSize(1);
+
+        dns.publish(ORDERS, Instance.of(ONE, 80), Instance.of(TWO, 80), Instance.of("10.0.0.3", 80));
+        assertThat(dns.ask("orders", Type.SRV).getSection(Section.ANSWER))
+                .extracting(each -> ((SRVRecord) each).getWeight())
+                .containsExactly(2_560, 256);
     }
 
     @Test

@@ -39,6 +39,9 @@ final class EurekaMember {
     /** What decides whether a delta asks for a full fetch without need. */
     DoubleSupplier random = () -> 1;
 
+    /** The address of the caller. */
+    String from = "127.0.0.1";
+
     private final Routes routes = new Routes(() -> true);
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
@@ -119,7 +122,7 @@ final class EurekaMember {
         String[] parts = ("/eureka" + target).split("\\?", 2);
         Route route = Objects.requireNonNull(routes.find(method, parts[0]), target);
         Params params = Params.parse(parts.length == 1 ? null : parts[1], new byte[0]);
-        HttpCall call = new HttpCall(method, parts[0], params, headers::get, "127.0.0.1")
+        HttpCall call = new HttpCall(method, parts[0], params, headers::get, from)
                 .on(route)
                 .with(body.getBytes(StandardCharsets.UTF_8));
         try {

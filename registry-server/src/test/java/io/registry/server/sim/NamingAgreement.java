@@ -79,6 +79,15 @@ final class NamingAgreement {
                 return node.id() + " shows of " + each.getKey().name() + " " + shown + " (expected: " + each.getValue()
                         + ")";
             }
+            for (SdkModel client : world.sdks()) {
+                Map<String, String> listed =
+                        ReportedList.versions(process.core().discovery().instances(each.getKey(), client.selection()));
+                Map<String, String> expected = world.traffic().shownTo(client.ip(), shown);
+                if (!listed.equals(expected)) {
+                    return node.id() + " would show " + client.name() + " of "
+                            + each.getKey().name() + " " + listed + " (expected: " + expected + ")";
+                }
+            }
         }
         return null;
     }
@@ -104,12 +113,13 @@ final class NamingAgreement {
         return outstanding == 0 ? null : process.id() + " waits for " + outstanding + " acknowledgements";
     }
 
-    private static @Nullable String ofConsumer(SdkModel client, Map<ServiceKey, Map<String, String>> truth) {
+    private @Nullable String ofConsumer(SdkModel client, Map<ServiceKey, Map<String, String>> truth) {
         for (ServiceKey service : client.subscribed()) {
             ReportedList lastReceived = client.lastList(service);
-            if (lastReceived == null || !lastReceived.instances().equals(of(truth, service))) {
+            Map<String, String> expected = world.traffic().shownTo(client.ip(), of(truth, service));
+            if (lastReceived == null || !lastReceived.instances().equals(expected)) {
                 return client.name() + " was last told of " + service.name() + " " + lastReceived + " (expected: "
-                        + of(truth, service) + ")";
+                        + expected + ")";
             }
         }
         return null;

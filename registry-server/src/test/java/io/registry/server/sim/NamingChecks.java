@@ -35,7 +35,7 @@ final class NamingChecks {
 
     private final NamingWorld world;
     private final Set<Wanted> wanted = new LinkedHashSet<>();
-    private final Set<Wanted> established = new LinkedHashSet<>();
+    private final Map<Wanted, Long> established = new LinkedHashMap<>();
     private final Map<Wanted, Long> goneMillis = new LinkedHashMap<>();
     private final Map<Wanted, Deregistration> deregistrations = new LinkedHashMap<>();
     private final Map<Spoken, Long> sentRevision = new LinkedHashMap<>();
@@ -87,12 +87,12 @@ final class NamingChecks {
         long nowMillis = world.loop().nowMillis();
         for (Wanted each : wanted) {
             Long gone = goneMillis.get(each);
-            if (!established.contains(each)
+            if (!established.containsKey(each)
                     && (gone == null || nowMillis - gone > IN_FLIGHT_MILLIS)
                     && processes.stream()
                             .allMatch(process -> NamingAgreement.shown(process, each.service())
                                     .containsKey(each.address()))) {
-                established.add(each);
+                established.put(each, nowMillis);
             }
         }
     }
@@ -171,9 +171,15 @@ final class NamingChecks {
     }
 
     private void checkNoInstanceIsMissing(Link link, ServiceKey service, ReportedList reported) {
-        for (Wanted each : established) {
+        for (Wanted each : established.keySet()) {
             if (each.service().equals(service)) {
                 String version = reported.instances().get(each.address());
+                boolean warm = world.loop().nowMillis() - established.getOrDefault(each, 0L)
+                        > 2_000L * SimTraffic.WARM_UP_SECONDS;
+                if (version != null && warm && version.endsWith(ReportedList.WARMING)) {
+                    world.objectsTo(link.process().id() + " warms up an instance that was there all along, "
+                            + each.address() + ": to " + link.id() + " of " + service.name() + ": " + reported);
+                }
                 if (version == null) {
                     world.objectsTo(link.process().id() + " leaves out an instance that was there all along, "
                             + each.address() + ": to " + link.id() + " of " + service.name() + ": " + reported);

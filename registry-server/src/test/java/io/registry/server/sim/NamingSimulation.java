@@ -14,13 +14,17 @@ final class NamingSimulation {
         WILD,
         GENTLE,
         STILL,
-        CUT;
+        CUT,
+        /** Wild, under zones and rules that change. */
+        ZONED,
+        /** Gentle, with a warm-up. */
+        WARMED;
 
         NamingPlan plan(long seed) {
             Chance chance = new Chance(seed).of("naming plan");
             return switch (this) {
-                case WILD -> NamingPlan.wild(chance);
-                case GENTLE -> NamingPlan.gentle(chance);
+                case WILD, ZONED -> NamingPlan.wild(chance);
+                case GENTLE, WARMED -> NamingPlan.gentle(chance);
                 case STILL -> NamingPlan.still(chance);
                 case CUT -> NamingPlan.cut();
             };
@@ -87,6 +91,11 @@ final class NamingSimulation {
     private Outcome run(NamingWorld world) {
         Faults faults = new Faults(world);
         NamingChurn churn = new NamingChurn(world);
+        if (kind == Kind.ZONED) {
+            world.traffic().start();
+        } else if (kind == Kind.WARMED) {
+            world.traffic().warmUp();
+        }
         world.startNodes();
         churn.start();
         faults.start();
@@ -96,6 +105,7 @@ final class NamingSimulation {
         pass(world, world.plan().trouble());
         faults.stop();
         churn.stop();
+        world.traffic().stop();
         world.heal();
         becomeWhole(world);
         world.noteWhatIsLost();

@@ -36,6 +36,18 @@ class NamingSimulationTest {
         assertNoObjection(Kind.GENTLE, COUNT);
     }
 
+    /** Under changing zones and rules, too, and every member would give each consumer the same list. */
+    @Test
+    void membersAndConsumersEndWithTheListsOfTheirZones() {
+        assertNoObjection(Kind.ZONED, Math.max(1, COUNT / 2));
+    }
+
+    /** No restart, migration or change of owner warms an instance up again. */
+    @Test
+    void noInstanceWarmsUpTwice() {
+        assertNoObjection(Kind.WARMED, Math.max(1, COUNT / 5));
+    }
+
     /** Nor where nodes stand still, for a second or for minutes. */
     @Test
     void noInstanceIsMissingWhenANodeFreezes() {

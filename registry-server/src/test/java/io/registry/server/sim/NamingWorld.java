@@ -44,6 +44,7 @@ final class NamingWorld implements Troubled {
     private final SimNetwork network;
     private final ClientReach reach;
     private final Flaws flaws;
+    private final SimTraffic traffic;
     private final Trace trace = new Trace(loop);
     private final NamingChecks checks = new NamingChecks(this);
     private final Map<NodeId, NamingNode> nodes = new LinkedHashMap<>();
@@ -63,6 +64,7 @@ final class NamingWorld implements Troubled {
         this.network = new SimNetwork(loop, chance.of("network"));
         this.reach = new ClientReach(network);
         this.flaws = new Flaws(chance, plan.mischief());
+        this.traffic = new SimTraffic(this, chance.of("traffic"));
         for (int i = 0; i < plan.nodes(); i++) {
             members.add(newNode().id());
         }
@@ -218,6 +220,10 @@ final class NamingWorld implements Troubled {
     /** Returns what is wrong with the code of nodes. */
     Flaws flaws() {
         return flaws;
+    }
+
+    SimTraffic traffic() {
+        return traffic;
     }
 
     NamingPlan plan() {

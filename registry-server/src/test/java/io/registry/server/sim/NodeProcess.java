@@ -116,6 +116,7 @@ final class NodeProcess {
     /** Starts as a server does; the ports open when all is loaded. */
     void begin(Collection<SavedRecord<ClientData>> kept) {
         core.connect(List.of(event -> index.strike()));
+        world.traffic().load(this);
         new EmptyServiceSweep(loop, clock, local.services(), local.store(), EMPTY_SERVICE_EXPIRES).start();
         core.replication().restore(kept);
         core.replication().whenReady().thenRun(this::serve);

@@ -13,9 +13,11 @@ import java.util.TreeMap;
  * An instance list as sent to a consumer.
  *
  * @param revision the service's revision on the sending node; 0 if the service did not exist
- * @param instances each instance's version by address, marked if it is unhealthy
+ * @param instances each instance's version by address, marked if it is unhealthy or warms up
  */
 record ReportedList(long revision, long lastRefTime, Map<String, String> instances) {
+
+    static final String WARMING = "~";
 
     private static final String VERSION = "version";
     private static final String UNHEALTHY = "!";
@@ -38,10 +40,10 @@ record ReportedList(long revision, long lastRefTime, Map<String, String> instanc
         return versions(view.instances());
     }
 
-    private static Map<String, String> versions(List<Instance> shown) {
+    static Map<String, String> versions(List<Instance> shown) {
         Map<String, String> versions = new TreeMap<>();
         for (Instance instance : shown) {
-            String mark = instance.healthy() ? "" : UNHEALTHY;
+            String mark = (instance.healthy() ? "" : UNHEALTHY) + (instance.weight() < 1 ? WARMING : "");
             versions.put(instance.address(), instance.metadata().get(VERSION) + mark);
         }
         return versions;

@@ -8,6 +8,7 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
+import io.registry.server.core.service.Viewer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -78,6 +79,14 @@ final class SdkModel {
     /** Returns its address, the same in all services. */
     String address() {
         return ip + ":" + PORT;
+    }
+
+    String ip() {
+        return ip;
+    }
+
+    Selection selection() {
+        return Selection.of("", Viewer.of(null, ip));
     }
 
     boolean isAlive() {
@@ -276,8 +285,8 @@ final class SdkModel {
                         ? node.deregister(CoreFixture.CALLER, id, service)
                         : node.register(CoreFixture.CALLER, id, service, ReportedList.instance(ip, PORT, version));
             case SUBSCRIPTION ->
-                wanted ? node.subscribe(id, service, Selection.ALL) : node.unsubscribe(id, service, Selection.ALL);
-            case QUERY -> CompletableFuture.completedFuture(node.query(id, service, Selection.ALL));
+                wanted ? node.subscribe(id, service, selection()) : node.unsubscribe(id, service, selection());
+            case QUERY -> CompletableFuture.completedFuture(node.query(id, service, selection()));
         };
     }
 

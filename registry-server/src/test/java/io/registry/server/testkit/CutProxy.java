@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy between clients and a server, for its HTTP port and its gRPC port at once, whose connections can be cut,
@@ -32,6 +33,7 @@ public final class CutProxy implements AutoCloseable {
 
     private final int port;
     private final InetAddress serverHost;
+    private final @Nullable InetAddress source;
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Object stateChange = new Object();
@@ -39,7 +41,8 @@ public final class CutProxy implements AutoCloseable {
     private volatile State state = State.PASSING;
     private volatile long delayMillis;
 
-    private CutProxy(int port, InetAddress serverHost) {
+    private CutProxy(int port, InetAddress serverHost, @Nullable InetAddress source) {
+        this.source = source;
         this.port = port;
         this.serverHost = serverHost;
     }
@@ -50,7 +53,12 @@ public final class CutProxy implements AutoCloseable {
      * @param serverPort the server's HTTP port; its gRPC port is this plus 1000
      */
     public static CutProxy to(int serverPort) {
-        CutProxy proxy = new CutProxy(Ports.free(), InetAddress.getLoopbackAddress());
+        return from(null, serverPort);
+    }
+
+    /** Like {@link #to}, for clients that shall call from another loopback address, which they cannot be told to. */
+    public static CutProxy from(@Nullable InetAddress source, int serverPort) {
+        CutProxy proxy = new CutProxy(Ports.free(), InetAddress.getLoopbackAddress(), source);
         for (int offset : List.of(0, 1000)) {
             proxy.listen(proxy.port + offset, serverPort + offset);
         }
@@ -64,7 +72,7 @@ public final class CutProxy implements AutoCloseable {
      * @param offsets of the ports to serve, from that one
      */
     public static CutProxy before(InetAddress serverHost, int serverPort, int... offsets) {
-        CutProxy proxy = new CutProxy(serverPort, serverHost);
+        CutProxy proxy = new CutProxy(serverPort, serverHost, null);
         for (int offset : offsets) {
             proxy.listen(serverPort + offset, serverPort + offset);
         }
@@ -159,7 +167,7 @@ public final class CutProxy implements AutoCloseable {
             }
             Socket server;
             try {
-                server = new Socket(serverHost, to);
+                server = new Socket(serverHost, to, source, 0);
             } catch (IOException e) {
                 // The server is down, and the client shall see just that.
                 close(client);

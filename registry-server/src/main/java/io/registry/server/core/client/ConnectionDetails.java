@@ -26,7 +26,7 @@ public record ConnectionDetails(
         labels = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }
 
-    /** Returns the zone that the client names, or empty. Nacos's clients put a prefix before an application's labels. */
+    /** Returns the zone that the client names, or empty. Clients put a prefix before an application's labels. */
     public String zone() {
         return labels.getOrDefault("app_zone", labels.getOrDefault("zone", "")).strip();
     }

@@ -47,4 +47,9 @@ public record Traffic(TreePMap<String, Zone> zones, TreePMap<ServiceKey, Traffic
     public int size() {
         return zones.size() + rules.size();
     }
+
+    /** Returns whether a consumer's zone may matter for some service of a namespace. */
+    public boolean hasNearby(String namespace) {
+        return !rules.isEmpty() && rulesOf(namespace).values().stream().anyMatch(TrafficRule::nearby);
+    }
 }

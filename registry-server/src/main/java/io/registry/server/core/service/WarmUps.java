@@ -40,9 +40,9 @@ final class WarmUps {
 
     private record Loss(ServiceKey service, InstanceKey instance) {}
 
-    /** A scheduled look at a service, which may not come before {@code earliestMillis}. */
+    /** A scheduled look at a service, which keeps its distance from the one at {@code lastMillis}. */
     private static final class Visit {
-        long earliestMillis = Long.MIN_VALUE;
+        long lastMillis = Long.MIN_VALUE;
         long dueMillis = Long.MAX_VALUE;
 
         @Nullable
@@ -120,13 +120,13 @@ final class WarmUps {
     /** Call after each revision: an instance may have arrived, left or become callable, or the rule may be another. */
     void changed(ServiceKey service, Routing routing) {
         if (!routing.warming().isEmpty()) {
-            schedule(service, clock.monotonicMillis());
+            schedule(service, routing, clock.monotonicMillis());
         }
     }
 
-    private void schedule(ServiceKey service, long wantedMillis) {
+    private void schedule(ServiceKey service, Routing routing, long wantedMillis) {
         Visit visit = visits.computeIfAbsent(service, any -> new Visit());
-        long due = Math.max(wantedMillis, visit.earliestMillis);
+        long due = Math.max(wantedMillis, visit.lastMillis + millis(routing) / REVISIONS_MAX);
         if (due < visit.dueMillis) {
             if (visit.timer != null) {
                 visit.timer.cancel();
@@ -172,7 +172,7 @@ final class WarmUps {
         boolean visible = entry.view().warming().entrySet().stream().anyMatch(differsFrom(warming));
         // Before the revision, which asks for the next visit.
         if (next != Long.MAX_VALUE) {
-            visits.computeIfAbsent(service, any -> new Visit()).earliestMillis = now + millis / REVISIONS_MAX;
+            visits.computeIfAbsent(service, any -> new Visit()).lastMillis = now;
         }
         if (visible) {
             stepped.accept(entry, routing.with(warming));
@@ -180,7 +180,7 @@ final class WarmUps {
             entry.publish(entry.state().withRouting(entry.state().revision(), routing.with(warming)));
         }
         if (next != Long.MAX_VALUE) {
-            schedule(service, next);
+            schedule(service, routing, next);
         }
     }
 

@@ -74,6 +74,17 @@ public final class ClientDriver {
                         Boolean.parseBoolean(args.get(4))));
             case "pick" ->
                 hosts(List.of(naming.selectOneHealthyInstance(args.get(0), args.get(1), clusters(args.get(2)), false)));
+            case "count-picks" -> {
+                int picked = 0;
+                for (int i = Integer.parseInt(args.get(3)); i > 0; i--) {
+                    picked += naming.selectOneHealthyInstance(args.get(0), args.get(1))
+                                    .getIp()
+                                    .equals(args.get(2))
+                            ? 1
+                            : 0;
+                }
+                yield List.of(String.valueOf(picked));
+            }
             case "subscribe" -> {
                 naming.subscribe(args.get(0), args.get(1), clusters(args.get(2)), listener(args.get(3)));
                 yield List.of();

@@ -138,6 +138,18 @@ class WarmUpTest extends TrafficFixture {
     }
 
     @Test
+    void aShorterRuleTakesEffectAtOnce() {
+        traffic.putRule(orders, new TrafficRule(false, 2, 70, 3_600));
+        register("new", NEW);
+        pass(20_000);
+
+        traffic.putRule(orders, new TrafficRule(false, 2, 70, 10));
+
+        pass(100);
+        assertThat(weight(EAST)).isEqualTo(0.7);
+    }
+
+    @Test
     void aPersistentInstanceWarmsUpToo() {
         ServiceKey stock = service("stock");
         traffic.putRule(stock, new TrafficRule(false, 2, 70, 4));
