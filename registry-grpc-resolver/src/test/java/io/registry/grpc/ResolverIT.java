@@ -14,6 +14,10 @@ import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.junit.Registry;
 import io.registry.junit.RegistryExtension;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +109,48 @@ class ResolverIT {
             }
             return seen.equals(Set.of(names));
         });
+    }
+
+    private void setRule(String more) throws Exception {
+        URI rule = URI.create("http://" + SERVER.serverAddr()
+                + "/nacos/v3/admin/ns/traffic?nearby=true&minInstances=1&minPercent=0&serviceName=" + service + more);
+        HttpResponse<String> response = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(rule)
+                                .PUT(HttpRequest.BodyPublishers.noBody())
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
+    private void provide(String name, String zone) {
+        provider.registerInstance(
+                service,
+                Instance.builder("127.0.0.1", greeter(name).port())
+                        .metadata("zone", zone)
+                        .build());
+    }
+
+    @Test
+    void callsStayInTheZoneAndFollowAWarmUp() throws Exception {
+        setRule("");
+        provide("old", "east");
+        provide("far", "west");
+        ManagedChannel channel = ManagedChannelBuilder.forTarget(
+                        "registry://" + SERVER.serverAddr() + "/" + service + "?zone=east")
+                .usePlaintext()
+                .defaultLoadBalancingPolicy(WeightedBalancerProvider.POLICY)
+                .build();
+        channels.add(channel);
+        awaitAnswers(channel, "old");
+
+        setRule("&warmUpSeconds=600");
+        provide("new", "east");
+        Channels.awaitAnswer(channel, "new");
+        assertThat(Channels.share(channel, "new")).isBetween(7.0, 11.0);
+
+        setRule("&warmUpSeconds=0");
+        Await.until("equal shares", () -> Channels.share(channel, "new") == 50);
     }
 
     @Test

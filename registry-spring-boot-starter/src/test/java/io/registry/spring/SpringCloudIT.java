@@ -3,9 +3,11 @@ package io.registry.spring;
 import static io.registry.spring.SharedRegistry.SERVER;
 import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import de.codecentric.boot.admin.server.config.EnableAdminServer;
 import io.registry.api.NamingService;
+import io.registry.api.model.Instance;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +30,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
@@ -219,6 +222,32 @@ class SpringCloudIT {
 
         Applications.await("both", () -> weights(client).size() == 2);
         assertThat(weights(client)).containsExactlyInAnyOrder("300", "50");
+    }
+
+    @Test
+    void callsStayInTheZoneAndANewInstanceGetsATenthOfItsWeight() {
+        String rule = "/ns/traffic?nearby=true&minInstances=1&minPercent=0&serviceName=" + applications.service;
+        SharedRegistry.administer(HttpMethod.PUT, rule);
+        ConfigurableApplicationContext east = applications.start(
+                Consumer.class,
+                WebApplicationType.NONE,
+                "--spring.cloud.loadbalancer.zone=east",
+                "--registry.registration.port=7001");
+        NamingService naming = east.getBean(NamingService.class);
+        naming.registerInstance(
+                applications.service,
+                Instance.builder("127.0.0.2", 7002).metadata("zone", "west").build());
+        assertThat(BalancingTest.share(east, applications.service, 7001)).isEqualTo(100);
+
+        SharedRegistry.administer(HttpMethod.PUT, rule + "&warmUpSeconds=600");
+        naming.registerInstance(applications.service, "127.0.0.2", 7003);
+
+        Applications.await(
+                "both", () -> weights(east.getBean(DiscoveryClient.class)).size() == 2);
+        assertThat(BalancingTest.share(east, applications.service, 7003)).isCloseTo(100 / 11.0, within(3.0));
+
+        SharedRegistry.administer(HttpMethod.PUT, rule + "&warmUpSeconds=0");
+        Applications.await("equal shares", () -> BalancingTest.share(east, applications.service, 7003) == 50);
     }
 
     private List<String> weights(DiscoveryClient client) {
