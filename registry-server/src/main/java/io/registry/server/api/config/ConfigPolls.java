@@ -110,10 +110,21 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         final String application;
         final GrayClient claims;
 
+        /** The client may be ahead of this member, so the changes by which that catches up must not make it read. */
+        volatile boolean undecided;
+
         Poll(HttpCall call) {
             address = call.remoteAddress();
             application = UntrustedText.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
             claims = HttpClaims.of(call, "");
+        }
+
+        boolean isStale(WatchedEntry entry) {
+            ConfigOperator.Copy copy = configuration.compare(entry.key(), claims, entry.md5());
+            if (copy == ConfigOperator.Copy.UNDECIDED) {
+                undecided = true;
+            }
+            return copy == ConfigOperator.Copy.STALE;
         }
 
         ConfigListenerView view(ConfigKey key) {
@@ -208,11 +219,8 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         List<WatchedEntry> watched = admitted(call);
         watched.forEach(each -> poll.entries.put(each.key(), each));
         // A stale client needs no room, so it learns of changes even at the limits.
-        boolean waits = call.header(NO_WAIT) == null
-                && !stopping
-                && watched.stream()
-                        .noneMatch(each -> configuration.compare(each.key(), poll.claims, each.md5())
-                                == ConfigOperator.Copy.STALE);
+        boolean waits =
+                call.header(NO_WAIT) == null && !stopping && watched.stream().noneMatch(poll::isStale);
         if (waits) {
             hold(poll, watched);
             // Register before comparing the hashes, so that no change is missed.
@@ -226,16 +234,13 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                     }));
         }
         StringBuilder changed = new StringBuilder();
-        Duration timeout = held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
         for (WatchedEntry each : watched) {
-            ConfigOperator.Copy copy = configuration.compare(each.key(), poll.claims, each.md5());
-            if (copy == ConfigOperator.Copy.STALE) {
+            if (poll.isStale(each)) {
                 changed.append(each.line());
-            } else if (copy == ConfigOperator.Copy.UNDECIDED) {
-                // No change may follow when this member has caught up, so let the client ask again soon.
-                timeout = REFUSED_AFTER;
             }
         }
+        // Nothing else tells an undecided client that this member has caught up, so let it ask again soon.
+        Duration timeout = poll.undecided ? REFUSED_AFTER : held(Objects.requireNonNullElse(call.header(TIMEOUT), ""));
         if (!waits || !changed.isEmpty() || stopping) {
             end(poll, changed.toString());
         } else {
@@ -329,7 +334,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
             notifyPolls(
                     change.key(),
                     byKey.getOrDefault(change.key(), Set.of()).stream()
-                            .filter(poll -> change.reaches(poll.claims))
+                            .filter(poll -> !poll.undecided && change.reaches(poll.claims))
                             .toArray(Poll[]::new),
                     0);
         }

@@ -120,6 +120,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         if (known != null && known.named.equals(named)) {
             // The response to this request reports any change, so stop resending.
             stopAwaiting(known);
+            undecided.remove(known);
             known.view = view;
             return;
         }
@@ -187,7 +188,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     /**
      * Notifies listeners once this member has caught up. Their copies differ from its text, and if that proves to be the
-     * newest, no change will follow to tell them.
+     * newest, no change will follow to tell them. Until then they hear of no change, since their copies may be newer than it.
      */
     public void notifyWhen(BooleanSupplier caughtUp, ClientId client, List<ConfigKey> keys) {
         loop.post(() -> {
@@ -287,7 +288,8 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             Map<ClientId, Listener> ofKey = byKey.get(changed.change().key());
             if (ofKey != null) {
                 schedule(ofKey.values().stream()
-                        .filter(listener -> changed.change().reaches(listener.view.claims()))
+                        .filter(listener -> !undecided.contains(listener)
+                                && changed.change().reaches(listener.view.claims()))
                         .toList());
             }
         }

@@ -130,6 +130,19 @@ class ConfigPollsTest {
     }
 
     @Test
+    void aClientThatMayBeAheadIsNotSentToTheTextsByWhichTheMemberCatchesUp() {
+        member.complete = () -> false;
+        CompletableFuture<Response> ahead = poll("a\u0002G\u0002newer\u0001");
+        CompletableFuture<Response> level = poll(absent("a"));
+
+        member.publish("a");
+
+        assertThat(body(level)).isEqualTo("a%02G%01\n");
+        time.advance(Duration.ofSeconds(2));
+        assertThat(body(ahead)).isEmpty();
+    }
+
+    @Test
     void openPollsAreListed() {
         assertThat(List.of(poll(absent("a")), poll(absent("a")))).noneMatch(CompletableFuture::isDone);
 

@@ -94,6 +94,22 @@ class ConfigListenersTest {
     }
 
     @Test
+    void aListenerThatMayBeAheadHearsNothingOfTheTextsByWhichTheMemberCatchesUp() {
+        publish(KEY, "oldest");
+        CoreFixture.Receiver ahead = listen(core.connect("1"), "new");
+        CoreFixture.Receiver level = listen(core.connect("2"), "old");
+        listeners.notifyWhen(() -> false, ahead.client, List.of(KEY));
+        listeners.notifyWhen(() -> false, level.client, List.of(KEY));
+        core.time.advance(Duration.ZERO);
+        listen(level, "oldest");
+
+        publish(KEY, "old");
+
+        assertThat(ahead.pushes).isEmpty();
+        assertThat(level.pushes).hasSize(1);
+    }
+
+    @Test
     void onlyTheLastNotificationIsAwaitedAndResent() {
         CoreFixture.Receiver client = listen(core.connect("1"), "");
 
