@@ -188,7 +188,9 @@ public final class Restore {
                     ? put.entry().text().length()
                     : change instanceof PersistentCommand.RestoreVersion restore
                             ? restore.version().entry().text().length()
-                            : 0;
+                            : change instanceof PersistentCommand.RestoreGray gray
+                                    ? gray.release().entry().text().length()
+                                    : 0;
             while (pending.size() == WINDOW || !pending.isEmpty() && characters + length > WINDOW_CHARACTERS) {
                 awaitOldest();
             }

@@ -11,10 +11,13 @@ import io.registry.server.core.persistent.ApiToken;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigEdit;
+import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.GrayRelease;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.Namespace;
@@ -35,11 +38,13 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,6 +198,39 @@ class BackupFileTest {
                     new ConfigKey("", "G", "e" + i), edit, null, new Stamp("", "", i, i, 30, heap / 8)));
         }
         return saved(store.state());
+    }
+
+    @Test
+    void aRestoreKeepsFewLargeGrayReleasesInFlight() throws IOException {
+        PersistentStore source = new PersistentStore();
+        ConfigEntry large = new ConfigEntry("x".repeat(1 << 20), "md5", "text", "", "", 1, 1, 1);
+        for (int i = 0; i < 5; i++) {
+            source.apply(new PersistentCommand.RestoreGray(
+                    new ConfigKey("", "G", "a"),
+                    new GrayRelease(new GrayRule("r" + i, GrayRule.Kind.PERCENT, "5"), large)));
+        }
+        PersistentStore store = new PersistentStore();
+        List<Integer> inFlight = new ArrayList<>();
+        AtomicInteger pending = new AtomicInteger();
+        PersistentLog log = new ShortLog(store, Long.MAX_VALUE) {
+            @Override
+            public CompletionStage<CommandResult> propose(PersistentCommand command) {
+                CompletionStage<CommandResult> result = super.propose(command);
+                inFlight.add(pending.incrementAndGet());
+                return new CompletableFuture<>() {
+                    @Override
+                    public CompletableFuture<CommandResult> toCompletableFuture() {
+                        pending.decrementAndGet();
+                        return result.toCompletableFuture();
+                    }
+                };
+            }
+        };
+
+        new Restore(log, store, 1 << 30).run(saved(source.state()));
+
+        assertThat(store.state()).isEqualTo(source.state());
+        assertThat(inFlight).containsOnly(1, 2);
     }
 
     @Test
