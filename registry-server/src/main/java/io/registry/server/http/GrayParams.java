@@ -30,6 +30,11 @@ public final class GrayParams {
 
     private GrayParams() {}
 
+    /** Rejects a rule in a call that acts on a whole release. */
+    public static void refuseRule(Params params, String expected) {
+        RULES.values().forEach(param -> params.refuse(expected, param));
+    }
+
     private static Optional<GrayRule> rule(Params params) {
         String name = params.get(NAME);
         GrayRule rule = null;

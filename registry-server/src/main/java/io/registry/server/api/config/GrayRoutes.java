@@ -39,6 +39,7 @@ final class GrayRoutes {
                     "grayMd5",
                     "Promotes the release only if its text has this MD5. With it, a repeated call succeeds too.")
             .orElse("");
+    private static final String CAS_INSTEAD = "none; here casMd5 is that of the release";
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     private static final Access READ = Access.discover(ConfigParams.ENTRY);
@@ -132,6 +133,7 @@ final class GrayRoutes {
         String name = params.get(NAME);
         GrayRule rule = params.get(GrayParams.RULE).orElse(null);
         String text = params.get(CONTENT);
+        params.refuse(CAS_INSTEAD, GRAY_MD5);
         if (text == null) {
             params.refuse("none without content", ConfigCalls.TYPE, ConfigCalls.DATA_KEY);
         }
@@ -172,6 +174,8 @@ final class GrayRoutes {
 
     private Response stop(HttpCall call) {
         Params params = call.params();
+        params.refuse(CAS_INSTEAD, GRAY_MD5);
+        GrayParams.refuseRule(params, "none, since a stop ends the whole release; PUT narrows it");
         String name = params.get(NAME);
         return await(
                 call,
@@ -197,6 +201,12 @@ final class GrayRoutes {
 
     private Response promote(HttpCall call) {
         Params params = call.params();
+        GrayParams.refuseRule(params, "none, since a promotion reaches everybody; PUT widens a release");
+        params.refuse(
+                "none, since a promotion takes the text of the release",
+                CONTENT,
+                ConfigCalls.TYPE,
+                ConfigCalls.DATA_KEY);
         String name = params.get(NAME);
         return await(
                 call,

@@ -309,6 +309,11 @@ class GrayReleaseTest {
             PUT    ; /gray ; grayName=beta&percent=5                ; percent: 5
             PUT    ; /gray ; grayName=tag_a&labels=a=1              ; labels: a=1
             PUT    ; /gray ; grayName=x&percent=5&type=json         ; type: json (expected: yaml
+            PUT    ; /gray ; grayName=x&percent=5&grayMd5=any       ; grayMd5: any
+            DELETE ; /gray ; grayName=x&grayMd5=any                 ; grayMd5: any
+            DELETE ; /gray ; grayName=x&addresses=10.0.0.1          ; addresses: 10.0.0.1
+            POST   ; /gray/promote ; grayName=x&percent=50          ; percent: 50
+            POST   ; /gray/promote ; grayName=x                     ; content:
             POST   ; ''    ; tag=12345678901234567                  ; tag: 12345678901234567
             POST   ; ''    ; betaIps=10.0.0.300                     ; betaIps: 10.0.0.300
             POST   ; ''    ; beta=true                              ; beta: true
