@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.IntConsumer;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -34,6 +35,11 @@ public enum ArchiveMetadata {
 
     /** The document, its list, an item. */
     private static final int ITEM_DEPTH = 3;
+
+    private static final String OMITTED = "# omitted gray releases of ";
+
+    /** Their lines take at most a megabyte. */
+    private static final int OMITTED_MAX = 1_000;
 
     private static final List<String> FIELDS =
             List.of("dataId", "group", "type", "appName", "desc", "configTags", "encryptedDataKey");
@@ -62,6 +68,22 @@ public enum ArchiveMetadata {
                         .append(entry.application())
                         .append("\r\n");
             }
+        }
+        return text.toString();
+    }
+
+    /**
+     * Returns comment lines that name the gray releases of entries. Each has one {@code =}, which Nacos demands of every
+     * line of {@link #V1}; there it reads as the application of no entry.
+     */
+    public static String omitted(SortedMap<ConfigKey, List<String>> releases) {
+        StringBuilder text = new StringBuilder();
+        releases.entrySet().stream()
+                .limit(OMITTED_MAX)
+                .forEach(each -> text.append(OMITTED + each.getKey().group() + "/"
+                        + each.getKey().dataId() + " = " + String.join(", ", each.getValue()) + "\n"));
+        if (releases.size() > OMITTED_MAX) {
+            text.append(OMITTED + "further entries = " + (releases.size() - OMITTED_MAX) + " entries\n");
         }
         return text.toString();
     }
@@ -104,14 +126,16 @@ public enum ArchiveMetadata {
     /** Reads {@link #V1}: application names by {@link #applicationKey}. */
     public static Map<String, String> applications(String text, IntConsumer checkCount) {
         Map<String, String> applications = new HashMap<>();
-        text.lines().filter(line -> !line.isBlank()).forEach(line -> {
-            String[] sides = line.split("=", 2);
-            if (sides.length < 2) {
-                throw ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
-            }
-            applications.put(sides[0].strip(), sides[1].strip());
-            checkCount.accept(applications.size());
-        });
+        text.lines()
+                .filter(line -> !line.isBlank() && !line.startsWith(OMITTED))
+                .forEach(line -> {
+                    String[] sides = line.split("=", 2);
+                    if (sides.length < 2) {
+                        throw ArchiveLayout.invalid(V1.file, UntrustedText.sanitize(line), "group.dataId.app=name");
+                    }
+                    applications.put(sides[0].strip(), sides[1].strip());
+                    checkCount.accept(applications.size());
+                });
         return applications;
     }
 

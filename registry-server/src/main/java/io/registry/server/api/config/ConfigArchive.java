@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.zip.ZipEntry;
@@ -57,10 +58,18 @@ record ConfigArchive(
     }
 
     static byte[] write(List<Map.Entry<ConfigKey, ConfigEntry>> entries, ArchiveMetadata format) {
+        return write(entries, format, new TreeMap<>());
+    }
+
+    /** {@code omitted} has the names of gray releases, for which an archive has no place. */
+    static byte[] write(
+            List<Map.Entry<ConfigKey, ConfigEntry>> entries,
+            ArchiveMetadata format,
+            SortedMap<ConfigKey, List<String>> omitted) {
         checkEntries(entries.size());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(out)) {
-            String metadata = format.write(entries);
+            String metadata = format.write(entries) + ArchiveMetadata.omitted(omitted);
             int bytes = metadata.isEmpty() ? 0 : put(zip, new ZipEntry(format.file), metadata);
             for (Map.Entry<ConfigKey, ConfigEntry> each : entries) {
                 ConfigKey key = each.getKey();

@@ -6,6 +6,7 @@ import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Handler;
@@ -22,7 +23,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds entries, for a list, an export or batches. */
@@ -151,6 +155,21 @@ final class ConfigSearch {
         return batches;
     }
 
+    /** Returns the names of the gray releases whose entries match; one without a plain entry stands for that. */
+    private SortedMap<ConfigKey, List<String>> releases(EntryFilter filter) {
+        SortedMap<ConfigKey, List<String>> names = new TreeMap<>();
+        for (Map.Entry<ConfigKey, GrayRelease> each : configuration.gray().within(filter.namespace())) {
+            ConfigKey key = each.getKey();
+            ConfigEntry entry = Objects.requireNonNullElse(
+                    configuration.get(key), each.getValue().entry());
+            if (filter.test().test(Map.entry(key, entry))) {
+                names.computeIfAbsent(key, any -> new ArrayList<>())
+                        .add(each.getValue().name());
+            }
+        }
+        return names;
+    }
+
     Response export(ExportQuery query) {
         Set<Long> ids = query.filter().ids();
         List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter());
@@ -158,7 +177,7 @@ final class ConfigSearch {
             throw ConfigArchive.invalid(
                     "ids", found.size() + " of " + ids.size() + " found", "ids from a current list");
         }
-        byte[] zip = ConfigArchive.write(found, query.format());
+        byte[] zip = ConfigArchive.write(found, query.format(), releases(query.filter()));
         return new Response(
                 200,
                 "application/zip",

@@ -13,6 +13,7 @@ import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +105,29 @@ class ConfigArchiveTest {
                                 .build(),
                         HttpResponse.BodyHandlers.ofByteArray())
                 .body();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exportV2, .metadata.yml", "export, .meta.yml"})
+    void anExportNamesTheGrayReleasesThatItOmits(String format, String file) throws Exception {
+        for (String entry : List.of("a", "a&tag=blue", "a&betaIps=10.0.0.1", "alone&tag=red", "other&tag=red")) {
+            assertThat(post(
+                            "/v1/cs/configs?group=G&tenant=" + namespace + "&dataId=" + entry,
+                            "application/x-www-form-urlencoded",
+                            ("content=" + (entry.equals("a") ? "plain" : "gray")).getBytes(StandardCharsets.UTF_8)))
+                    .isEqualTo("200 true");
+        }
+        byte[] zip = get("/v1/cs/configs?" + format + "=true&dataId=a*");
+
+        try (ZipInputStream files = new ZipInputStream(new ByteArrayInputStream(zip))) {
+            assertThat(files.getNextEntry().getName()).isEqualTo(file);
+            assertThat(new String(files.readAllBytes(), StandardCharsets.UTF_8)).endsWith("""
+                    # omitted gray releases of G/a = beta, tag_blue
+                    # omitted gray releases of G/alone = tag_red
+                    """);
+        }
+        assertThat(read(zip).unrecognized()).isEmpty();
+        assertThat(read(zip).entries().values()).map(draft -> draft.text()).containsExactly("plain");
     }
 
     private List<String> texts() throws Exception {
