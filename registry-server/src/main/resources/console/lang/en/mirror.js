@@ -59,7 +59,7 @@ export default {
   'obstacle.publishers': 'Which applications publish entries. Entries are not mirrored, so move their readers first.',
   'obstacle.readers': 'Clients that only read configuration, or only query.',
   'obstacle.other-data':
-    'Users, permissions, service settings, beta releases, and entries in namespaces that neither side lists.',
+    'Users, permissions, service settings, gray releases, and entries in namespaces that neither side lists.',
   checkFirst: 'Check first',
   notCompared: 'Not compared',
 

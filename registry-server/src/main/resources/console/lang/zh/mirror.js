@@ -52,7 +52,7 @@ export default {
   'obstacle.older-member': '配置、持久实例的值和其余节点：负责比对的节点版本较旧。',
   'obstacle.publishers': '哪些应用会发布配置。配置不参与同步，请先迁移它们的读取方。',
   'obstacle.readers': '只读取配置或只查询而不订阅的客户端。',
-  'obstacle.other-data': '用户、权限、服务设置、Beta 发布，以及两端都未列出的命名空间里的配置。',
+  'obstacle.other-data': '用户、权限、服务设置、灰度发布，以及两端都未列出的命名空间里的配置。',
   checkFirst: '请先确认',
   notCompared: '未比对的内容',
 

@@ -54,7 +54,7 @@ enum Remark {
     OTHER_DATA(
             Effect.NOT_COMPARED,
             Effect.NOT_COMPARED,
-            "Users, permissions, service settings, beta releases, and entries in namespaces that neither side lists.");
+            "Users, permissions, service settings, gray releases, and entries in namespaces that neither side lists.");
 
     enum Effect {
         BLOCKS,

@@ -1,7 +1,9 @@
 package io.registry.server.remote;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -81,6 +83,15 @@ public final class Json {
             throw RemoteException.unusable("a response lacks the field " + field);
         }
         return text;
+    }
+
+    /** Returns the JSON that a field holds as text. */
+    public static JsonNode embedded(JsonNode object, String field) throws RemoteException {
+        try {
+            return parse(text(object, field).getBytes(StandardCharsets.UTF_8));
+        } catch (JacksonException e) {
+            throw RemoteException.unusable(field + ": malformed (expected: JSON)");
+        }
     }
 
     /** Returns an object of texts, sorted by name. */

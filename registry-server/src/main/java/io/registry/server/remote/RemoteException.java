@@ -52,6 +52,11 @@ public final class RemoteException extends IOException {
         return status == NO_ANSWER;
     }
 
+    /** Returns whether a server of this project is too old for the call. The 404 of a proxy does not count. */
+    public boolean isUnknownCall() {
+        return status == 501 || status == 404 && reason.startsWith("No endpoint");
+    }
+
     public boolean isDenial() {
         return status == 401 || status == 403;
     }

@@ -1,6 +1,7 @@
 package io.registry.server.remote;
 
 import io.registry.server.codec.UntrustedText;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -164,6 +165,10 @@ public final class RemoteServer {
         return product;
     }
 
+    public String version() {
+        return version;
+    }
+
     /** Returns whether the calls below {@code v3} are those to use, instead of those below {@code v1}. */
     public boolean speaksV3() {
         return product == Product.NACOS_3 || product == Product.REGISTRY;
@@ -181,6 +186,11 @@ public final class RemoteServer {
     /** Returns all of the JSON of a successful response. */
     public JsonNode envelope(Call call) throws RemoteException, InterruptedException {
         return parse(call, authorized(call, false));
+    }
+
+    /** Returns the body of a successful response as it is. */
+    public String text(Call call) throws RemoteException, InterruptedException {
+        return new String(authorized(call, false).body(), StandardCharsets.UTF_8);
     }
 
     /** Opens the body of a successful response, which has no bounds. */

@@ -9,10 +9,12 @@ import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -92,6 +94,34 @@ record Side(String address, String password, RemoteServer server) {
 
     String text(String namespace, String dataId) {
         return Json.text(detail(namespace, dataId), "content");
+    }
+
+    void publishBeta(String namespace, String dataId, String addresses, String text) {
+        call(entry("POST", namespace, dataId).with("content", text).withHeaders(Map.of("betaIps", addresses)));
+    }
+
+    void stopBeta(String namespace, String dataId) {
+        call(asClient("DELETE", namespace, dataId).with("beta", true));
+    }
+
+    Call asClient(String method, String namespace, String dataId) {
+        return Call.of(method, "v1/cs/configs").with(Map.of("tenant", namespace, "group", GROUP, "dataId", dataId));
+    }
+
+    /** Waits until a client with this header gets a text, since Nacos answers from a cache. */
+    void serves(String namespace, String dataId, String header, String value, String text) {
+        Call call = asClient("GET", namespace, dataId);
+        Map<String, String> headers = new HashMap<>(Map.of("X-Real-IP", "10.9.9.9"));
+        headers.put(header, value);
+        Await.until(value + " gets " + text, Duration.ofSeconds(30), () -> {
+            try {
+                return server.text(call.withHeaders(headers)).equals(text);
+            } catch (RemoteException absent) {
+                return false;
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        });
     }
 
     /** Returns a call about a service, or about a cluster or an instance of it. */

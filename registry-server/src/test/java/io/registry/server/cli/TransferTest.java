@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
@@ -62,6 +63,8 @@ class TransferTest {
     private static final Map<String, String> LASTING = Map.of(
             "ephemeral", "true", "metadata", "preserved.heart.beat.timeout=900000,preserved.ip.delete.timeout=900000");
     private static final String BETA_ERROR = "{\"code\":500,\"message\":\"query beta data error\",\"data\":null}";
+    private static final String ADDRESS = "X-Real-IP";
+    private static final String TAG = "Vipserver-Tag";
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final String NACOS = System.getProperty("tests.nacos", "");
 
@@ -112,7 +115,7 @@ class TransferTest {
             assertThat(nacos.writes).isEmpty();
             assertThat(output)
                     .contains("source: Nacos " + version)
-                    .contains("not taken: beta release of " + dev + "/SHOP/flags")
+                    .doesNotContain("not taken: gray release of " + dev)
                     .contains("not taken: service " + dev + "/OPS/cron: ", "status 500: not recorded")
                     .contains("cluster " + dev + "/SHOP/orders db has a MYSQL check")
                     .contains("orders.yaml has only its newest 1 of 3 versions")
@@ -122,6 +125,10 @@ class TransferTest {
                     .doesNotContain("not-a-secret", "$2a$", RecordedNacos.PASSWORD);
         }
 
+        assertThat(Json.texts(here.call(Call.get("v3/admin/cs/config/beta")
+                        .with(Map.of("namespaceId", dev, "groupName", "SHOP", "dataId", "flags")))))
+                .containsEntry("content", "beta")
+                .containsEntry("addresses", "127.0.0.9,127.0.0.10");
         Map<String, String> key = Map.of("namespaceId", dev, "groupName", "SHOP", "dataId", "orders.yaml");
         assertThat(Json.texts(here.call(Call.get("v3/admin/cs/config").with(key))))
                 .containsEntry("content", "limit: 3\r\nname: 订单 😀 \n")
@@ -978,10 +985,16 @@ class TransferTest {
                                 + here.address(),
                         "")) {
             run.awaitOutput("following changes");
-            answers.putAll(Map.of("show=all", entry, "beta=true", entry, "tenant=uncreated&search", list));
+            answers.putAll(Map.of(
+                    "show=all",
+                    entry,
+                    "beta=true",
+                    entry.replace("}", ",\"betaIps\":\"10.0.0.1\"}"),
+                    "tenant=uncreated&search",
+                    list));
             answers.put("search=blur", list);
 
-            run.awaitOutput("beta release of uncreated/G/a: ");
+            run.awaitOutput("gray release of uncreated/G/a beta: copied");
             answers.put("beta=true", BETA_ERROR);
             run.awaitOutput("fails to say which entries have a beta release");
         }
@@ -997,10 +1010,176 @@ class TransferTest {
             assertThat(importing(nacos.address(), here.address(), "embedded", "")
                             .ends(0))
                     .contains(
-                            "note: the source fails to say",
+                            "note: Nacos fails to say",
                             "not compared: other namespaces, beta releases",
                             "has 1 of 1 items");
         }
+    }
+
+    @Test
+    void betasAndTagsAreStartedChangedAndStoppedLikeTheirOriginals() {
+        String namespace = there.newNamespace();
+        List.of("a", "edited", "stopped").forEach(name -> {
+            there.publish(namespace, name, "plain");
+            // The command itself has the first address.
+            there.publishBeta(namespace, name, "127.0.0.1,10.0.0.1", "beta");
+        });
+        there.call(there.entry("POST", namespace, "a").with(Map.of("content", " 订单\r\n", "tag", "blue")));
+        there.serves(namespace, "a", TAG, "blue", " 订单\r\n");
+        String release = "gray release of " + namespace + "/G/";
+
+        assertThat(importing(namespace, "--dry-run").ends(1)).contains("would create " + release + "a tag_blue");
+        assertThat(releases(namespace)).isEmpty();
+        importing(namespace, "--history").ends(0);
+        assertThat(here.text(namespace, "a")).isEqualTo("plain");
+        here.serves(namespace, "a", ADDRESS, "10.0.0.1", "beta");
+        here.serves(namespace, "a", TAG, "blue", " 订单\r\n");
+        assertThat(versions(here, namespace, "a"))
+                .filteredOn(row -> Json.text(row, "publishType").equals("formal"))
+                .extracting(row -> Json.text(row, "md5"))
+                .containsExactly(ConfigOperator.md5("plain"));
+
+        there.publishBeta(namespace, "a", "10.0.0.2", "beta");
+        there.call(there.entry("DELETE", namespace, "a").with("tag", "tag_blue"));
+        there.serves(namespace, "a", TAG, "blue", "plain");
+        here.publishBeta(namespace, "edited", "10.0.0.1", "from here");
+        here.stopBeta(namespace, "stopped");
+        assertThat(importing(namespace, "--dry-run").ends(1)).contains("would withdraw " + release + "a tag_blue");
+        assertThat(importing(namespace, "").ends(1))
+                .contains("replaced: " + release + "a beta: differs in addresses (changed at the source)")
+                .contains("withdrawn: " + release + "a tag_blue: stopped at the source")
+                .contains("not taken: " + release + "edited beta: differs in addresses, content; --overwrite")
+                .contains("not taken: " + release + "stopped beta: deleted at the target");
+        assertThat(releases(namespace)).containsExactly("a beta", "edited beta");
+        here.serves(namespace, "a", ADDRESS, "10.0.0.2", "beta");
+
+        there.stopBeta(namespace, "edited");
+        assertThat(importing(namespace, "--overwrite --recreate").ends(0))
+                .contains("only at the target: " + release + "edited beta: gone at the source, and edited");
+        assertThat(releases(namespace)).containsExactly("a beta", "edited beta", "stopped beta");
+    }
+
+    @Test
+    void followingCarriesABetaToItsPromotion() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "old");
+        there.publishBeta(namespace, "a", "10.0.0.1", "first");
+        try (TransferRun run = importing(namespace, "--follow --interval=1")) {
+            run.awaitOutput("following changes");
+            there.publishBeta(namespace, "a", "10.0.0.1", "new");
+            run.awaitOutput("/G/a beta: copied");
+            here.serves(namespace, "a", ADDRESS, "10.0.0.1", "new");
+
+            there.publish(namespace, "a", "new");
+            there.stopBeta(namespace, "a");
+            run.awaitOutput("/G/a beta: stopped at the source, and so at the target");
+            assertThat(run.output()).containsSubsequence("/G/a: copied", "and so at the target");
+        }
+        assertThat(releases(namespace)).isEmpty();
+    }
+
+    @Test
+    void aPromotedReleaseStaysWhileItsTextCannotBeCopied() throws IOException {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "old");
+        there.publishBeta(namespace, "a", "10.0.0.1", "new");
+        importing(namespace, "").ends(0);
+        there.publish(namespace, "a", "new");
+        there.stopBeta(namespace, "a");
+
+        try (Stub refusing = new Stub(exchange -> {
+            if (exchange.getRequestMethod().equals("POST")
+                    && exchange.getRequestURI().getPath().endsWith("/config")) {
+                RecordedNacos.send(exchange, 400, "no room");
+            } else {
+                Stub.forward(exchange, here, body -> body);
+            }
+        })) {
+            assertThat(importing(there.address(), refusing.address(), namespace, "")
+                            .ends(1))
+                    .contains("/G/a beta: stopped at the source; it stays until");
+        }
+        assertThat(releases(namespace)).containsExactly("a beta");
+    }
+
+    @Test
+    void anExportCarriesTheGrayReleasesThatTheOtherSideCanHold() {
+        String namespace = here.newNamespace();
+        here.publish(namespace, "a", "plain");
+        here.publishBeta(namespace, "a", "127.0.0.1,10.0.0.1", "beta");
+        here.call(here.entry("POST", namespace, "a").with(Map.of("content", "订单", "tag", "blue")));
+        here.publishBeta(namespace, "wide", "10.0.0.0/8", "wide");
+        here.call(Call.of("PUT", "v3/admin/cs/config/gray")
+                .with(Map.of("namespaceId", namespace, "groupName", Side.GROUP, "dataId", "new"))
+                .with(Map.of("grayName", "canary", "percent", "100", "content", "a: 1", "type", "yaml")));
+        int code = NACOS.isEmpty() ? 0 : 1;
+
+        String output = exporting(namespace, "").ends(code);
+        there.serves(namespace, "a", ADDRESS, "10.0.0.1", "beta");
+        there.serves(namespace, "a", TAG, "blue", "订单");
+        assertThat(there.text(namespace, "a")).isEqualTo("plain");
+        if (NACOS.isEmpty()) {
+            there.serves(namespace, "wide", ADDRESS, "10.1.2.3", "wide");
+            there.serves(namespace, "new", ADDRESS, "10.1.2.3", "a: 1");
+        } else {
+            assertThat(output).contains("has 4 of 6 items");
+        }
+
+        here.publishBeta(namespace, "a", "10.0.0.2", "wider");
+        here.call(here.entry("DELETE", namespace, "a").with("tag", "blue"));
+        assertThat(exporting(namespace, "").ends(1)).contains("tag_blue: stopped at the source; --overwrite stops it");
+        assertThat(exporting(namespace, "--overwrite").ends(code))
+                .contains("withdrawn: gray release of " + namespace + "/G/a tag_blue");
+        there.serves(namespace, "a", ADDRESS, "10.0.0.2", "wider");
+        there.serves(namespace, "a", TAG, "blue", "plain");
+        here.stopBeta(namespace, "a");
+        exporting(namespace, "--overwrite").ends(code);
+        there.serves(namespace, "a", ADDRESS, "10.0.0.2", "plain");
+    }
+
+    @Test
+    void anExportNamesTheGrayReleasesThatNacosCannotHold() throws IOException {
+        String namespace = here.newNamespace();
+        here.publishBeta(namespace, "a", "10.0.0.0/8", "wide");
+        here.call(Call.of("PUT", "v3/admin/cs/config/gray")
+                .with(Map.of("namespaceId", namespace, "groupName", Side.GROUP, "dataId", "a"))
+                .with(Map.of("grayName", "canary", "labels", "env=test", "content", "some")));
+        try (Stub nacos = openNacos(Map.of())) {
+            String line =
+                    "export --to=" + nacos.address() + " --server=" + here.address() + " --namespaces=" + namespace;
+            assertThat(new TransferRun(line + " --dry-run", "").ends(1))
+                    .contains("/G/a beta: a beta of Nacos matches single addresses")
+                    .contains("/G/a canary: Nacos has only a beta and tags");
+        }
+    }
+
+    @Test
+    void aTaggedTextIsFoundThroughTheHistoryOfNacos() throws IOException {
+        String entry = "{\"tenant\":\"tagged\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"plain\"}";
+        String page = "{\"totalCount\":1,\"pageItems\":[%s]}";
+        try (Stub nacos = openNacos(Map.of(
+                "show=all",
+                entry,
+                "beta=true",
+                "{\"code\":200,\"data\":null}",
+                "tenant=tagged&search",
+                page.formatted(entry),
+                "history?search",
+                page.formatted("{\"id\":1,\"publishType\":\"gray\",\"grayName\":\"tag_blue\"}"),
+                "tag=blue",
+                "not JSON"))) {
+            importing(nacos.address(), here.address(), "tagged", "--history").ends(0);
+        }
+        here.serves("tagged", "a", TAG, "blue", "not JSON");
+        assertThat(here.text("tagged", "a")).isEqualTo("plain");
+    }
+
+    private List<String> releases(String namespace) {
+        return here.call(Call.get("v3/admin/cs/config/gray/list").with("namespaceId", namespace))
+                .path("pageItems")
+                .valueStream()
+                .map(row -> Json.text(row, "dataId") + " " + Json.text(row, "grayName"))
+                .toList();
     }
 
     @Test

@@ -39,7 +39,7 @@ enum Change {
 
     /** {@code targetIsNewer} is by the clocks of both sides, which decide only where the mark cannot. */
     boolean isCopied(Item item, Options options, boolean targetIsNewer) {
-        boolean entry = item.kind() == Item.Kind.ENTRY;
+        boolean entry = item.kind() == Item.Kind.ENTRY || item.kind() == Item.Kind.RELEASE;
         return switch (this) {
             case NEW -> true;
             // An import replaces its own copy, but an export replaces an original.

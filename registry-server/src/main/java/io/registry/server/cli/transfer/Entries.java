@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 record Entries(EntryApi source, EntryApi target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
-    static final String BETA = "here all clients get the plain text; publish or stop the beta at the source";
-    static final String BETAS_UNKNOWN =
-            "the source fails to say which entries have a beta release; make sure that none has";
 
     private static final int SHARP_DROP_MIN = 3;
 
@@ -40,17 +38,32 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
 
     void settle(Pass pass, Set<String> namespaces) throws IOException, InterruptedException {
         List<Pair> pairs = new ArrayList<>();
+        Map<String, Releases> releases = new TreeMap<>();
         for (String namespace : namespaces) {
-            pass.attempt(
-                    new Item(Item.Kind.LIST, "entries in " + namespace), () -> pairs.addAll(pairs(pass, namespace)));
+            if (pass.attempt(
+                    new Item(Item.Kind.LIST, "entries in " + namespace), () -> pairs.addAll(pairs(pass, namespace)))) {
+                pass.attempt(
+                        new Item(Item.Kind.LIST, "gray releases in " + namespace),
+                        () -> releases.put(namespace, new Releases(this, namespace)));
+            }
         }
         pass.each(Item.Kind.ENTRY, pairs, Workers.THREADS, pair -> {
-            Item item = EntryApi.item(pair.theirs().key());
+            ConfigKey key = pair.theirs().key();
+            Item item = EntryApi.item(key);
             pass.attempt(item, () -> settle(pass, item, pair));
-            if (!pass.writes()) {
-                reportBeta(pass, new Item(Item.Kind.BETA, item.name()), pair.theirs());
+            Releases ofNamespace = releases.get(key.namespace());
+            if (ofNamespace != null) {
+                ofNamespace.settle(pass, pair.theirs(), pair.ours() == null ? target.place(key) : pair.ours());
             }
         });
+        Set<ConfigKey> listed = pairs.stream().map(pair -> pair.theirs().key()).collect(Collectors.toSet());
+        for (Releases ofNamespace : releases.values()) {
+            for (ConfigKey key : ofNamespace.keys()) {
+                if (!listed.contains(key)) {
+                    ofNamespace.settle(pass, source.place(key), target.place(key));
+                }
+            }
+        }
     }
 
     private List<Pair> pairs(Pass pass, String namespace) throws RemoteException, InterruptedException {
@@ -116,16 +129,5 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
         if (options.history() && present != null && (pass.writes() || options.dryRun())) {
             pass.note("entries that the target had already keep the history that they have there");
         }
-    }
-
-    private void reportBeta(Pass pass, Item beta, Listed entry) throws IOException, InterruptedException {
-        pass.attempt(beta, () -> {
-            EntryApi.Beta found = source.beta(entry);
-            if (found == EntryApi.Beta.PRESENT) {
-                pass.leave(beta, BETA);
-            } else if (found == EntryApi.Beta.UNKNOWN) {
-                pass.note(BETAS_UNKNOWN);
-            }
-        });
     }
 }

@@ -22,11 +22,11 @@ import tools.jackson.databind.JsonNode;
 /** The calls about configuration entries of one side, in the version that it speaks. */
 record EntryApi(RemoteServer server) {
 
-    private static final String V1 = "v1/cs/configs";
-    private static final String V3 = "v3/admin/cs/config";
+    static final String V1 = "v1/cs/configs";
+    static final String V3 = "v3/admin/cs/config";
 
     /** As the condition of a write, only an absent entry passes it. */
-    private static final String NO_MD5 = "0".repeat(32);
+    static final String NO_MD5 = "0".repeat(32);
 
     /**
      * A row of a list.
@@ -43,12 +43,6 @@ record EntryApi(RemoteServer server) {
         public String toString() {
             return md5;
         }
-    }
-
-    enum Beta {
-        PRESENT,
-        ABSENT,
-        UNKNOWN
     }
 
     static Item item(ConfigKey key) {
@@ -131,13 +125,8 @@ record EntryApi(RemoteServer server) {
 
     static Map<String, String> fields(JsonNode row, String type, String description, String tags)
             throws RemoteException {
-        String text = StoredText.of(row);
-        if (text == null) {
-            throw RemoteException.unusable(
-                    "it is decrypted by a plug-in other than aes; publish it again with a client that encrypts");
-        }
         return Map.of(
-                "content", text,
+                "content", storedText(row),
                 "type", type(type),
                 "appName", Json.text(row, "appName").strip(),
                 "desc", description.strip(),
@@ -145,23 +134,17 @@ record EntryApi(RemoteServer server) {
                 "encryptedDataKey", Json.text(row, "encryptedDataKey"));
     }
 
-    /** Returns whether some clients get another text. */
-    Beta beta(Listed entry) throws RemoteException, InterruptedException {
-        if (server.product() == Product.REGISTRY) {
-            return Beta.ABSENT;
+    static String storedText(JsonNode row) throws RemoteException {
+        String text = StoredText.of(row);
+        if (text == null) {
+            throw RemoteException.unusable(
+                    "it is decrypted by a plug-in other than aes; publish it again with a client that encrypts");
         }
-        try {
-            JsonNode beta = server.find(about(
-                    entry,
-                    server.speaksV3() ? Call.get(V3 + "/beta") : Call.get(V1).with("beta", true)));
-            return beta != null && beta.isObject() ? Beta.PRESENT : Beta.ABSENT;
-        } catch (RemoteException e) {
-            // A cluster of Nacos 2.5.1 with embedded storage answers every such query with an error in a 200.
-            if (e.status() != 200) {
-                throw e;
-            }
-            return Beta.UNKNOWN;
-        }
+        return text;
+    }
+
+    String path() {
+        return server.speaksV3() ? V3 : V1;
     }
 
     /** Publishes an entry, unless its text has changed since it was read as {@code before}. */
@@ -174,12 +157,12 @@ record EntryApi(RemoteServer server) {
         if (own && "".equals(params.get("appName"))) {
             params.put("clearAppName", "true");
         }
-        Call call = about(place, Call.of("POST", server.speaksV3() ? V3 : V1)).with(params);
+        Call call = about(place, Call.of("POST", path())).with(params);
         server.call(before == null && !own ? call : ifUnchanged(call, before));
     }
 
     void delete(Listed place, Entry before) throws RemoteException, InterruptedException {
-        server.call(ifUnchanged(about(place, Call.of("DELETE", server.speaksV3() ? V3 : V1)), before));
+        server.call(ifUnchanged(about(place, Call.of("DELETE", path())), before));
     }
 
     private static Call ifUnchanged(Call call, @Nullable Entry before) {

@@ -4,6 +4,7 @@ import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.remote.RemoteException;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Copies the changes of the source's entries, and says once what it does about each.
@@ -22,16 +25,17 @@ import java.util.function.Consumer;
  */
 final class Follower {
 
-    /** Every so many rounds it looks for namespaces that were never created, and for beta releases. */
+    /** Every so many rounds it looks for namespaces that were never created, and for new gray releases in Nacos. */
     private static final int ROUNDS_PER_SEARCH = 5;
 
-    /** No list shows beta releases, so each entry costs a call. */
-    private static final int BETA_CHECKS_PER_ROUND = 50;
+    /** Nacos lists no gray releases, so each entry costs calls. */
+    private static final int SEARCHED_PER_ROUND = 50;
 
     private final Namespaces namespaces;
     private final Entries entries;
     private final Options options;
     private final Marks marks;
+    private final Supplier<Pass> passes;
     private final Consumer<String> log;
 
     /** The outlines of both sides when an entry that still differs was last dealt with. */
@@ -43,14 +47,19 @@ final class Follower {
     /** By namespace, the deletions that wait for a round without further ones. */
     private final Map<String, Loss> losses = new HashMap<>();
 
-    private final Queue<Listed> betaChecks = new ArrayDeque<>();
-    private final Set<ConfigKey> betas = new HashSet<>();
+    /** The entries for which Nacos is yet to be asked about gray releases. */
+    private final Queue<ConfigKey> unsearched = new ArrayDeque<>();
+
+    /** By entry, what its gray releases came to when they were last dealt with. */
+    private final Map<ConfigKey, Set<String>> said = new HashMap<>();
+
+    private final Set<String> releaseNotes = new HashSet<>();
     private List<String> notes;
-    private boolean betasUnknown;
     private long rounds;
     private long roundOfReload;
 
-    Follower(Namespaces namespaces, Entries entries, Consumer<String> log) {
+    Follower(Namespaces namespaces, Entries entries, Supplier<Pass> passes, Consumer<String> log) {
+        this.passes = passes;
         this.namespaces = namespaces;
         this.entries = entries;
         this.options = entries.options();
@@ -63,12 +72,15 @@ final class Follower {
     private record Loss(Set<ConfigKey> before, Set<ConfigKey> gone) {}
 
     private interface Step {
-        void run() throws RemoteException, InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
     void round() throws InterruptedException {
         boolean searches = ++rounds % ROUNDS_PER_SEARCH == 0;
-        boolean queuesBetas = searches && betaChecks.isEmpty();
+        boolean queues = searches && unsearched.isEmpty() && new ReleaseApi(entries.source()).isNacos();
+        List<ConfigKey> searched = Stream.generate(unsearched::remove)
+                .limit(Math.min(unsearched.size(), SEARCHED_PER_ROUND))
+                .toList();
         try {
             attempt("new namespaces", namespaces::findNew);
             if (searches) {
@@ -78,11 +90,10 @@ final class Follower {
                 attempt("namespace " + namespace, () -> namespaces.create(namespace));
             }
             for (String namespace : namespaces.ids()) {
-                attempt("entries in " + namespace, () -> follow(namespace, queuesBetas));
+                attempt("entries in " + namespace, () -> follow(namespace, queues, searched));
             }
-            checkBetas();
             succeeded("following");
-        } catch (RemoteException e) {
+        } catch (IOException e) {
             failed("following", e);
         }
         marks.save();
@@ -92,7 +103,7 @@ final class Follower {
     }
 
     /** Only an outage ends the round. */
-    private void attempt(String what, Step step) throws RemoteException, InterruptedException {
+    private void attempt(String what, Step step) throws IOException, InterruptedException {
         try {
             step.run();
             succeeded(what);
@@ -110,38 +121,19 @@ final class Follower {
         }
     }
 
-    private void failed(String what, RemoteException failure) {
+    private void failed(String what, IOException failure) {
         String reason = String.valueOf(failure.getMessage());
         if (!reason.equals(failures.put(what, reason))) {
             log.accept(what + ": failed, and is tried again: " + reason);
         }
     }
 
-    private void checkBetas() throws RemoteException, InterruptedException {
-        for (int i = 0; i < BETA_CHECKS_PER_ROUND && !betaChecks.isEmpty(); i++) {
-            Listed entry = betaChecks.remove();
-            String name = new Item(Item.Kind.BETA, EntryApi.item(entry.key()).name()).toString();
-            attempt(name, () -> {
-                EntryApi.Beta found = entries.source().beta(entry);
-                if (found == EntryApi.Beta.UNKNOWN) {
-                    if (!betasUnknown) {
-                        log.accept(Entries.BETAS_UNKNOWN);
-                    }
-                    betasUnknown = true;
-                } else if (found == EntryApi.Beta.ABSENT) {
-                    betas.remove(entry.key());
-                } else if (betas.add(entry.key())) {
-                    log.accept(name + ": " + Entries.BETA);
-                }
-            });
-        }
-    }
-
-    private void follow(String namespace, boolean queuesBetas) throws RemoteException, InterruptedException {
+    private void follow(String namespace, boolean queues, List<ConfigKey> searched)
+            throws IOException, InterruptedException {
         Map<ConfigKey, Listed> theirs = entries.source().index(namespace);
         Map<ConfigKey, Listed> ours = entries.target().index(namespace);
-        if (queuesBetas) {
-            betaChecks.addAll(theirs.values());
+        if (queues) {
+            unsearched.addAll(theirs.keySet());
         }
         Set<ConfigKey> seen = entries.seenIn(namespace);
         Set<ConfigKey> gone = new HashSet<>(seen);
@@ -186,6 +178,38 @@ final class Follower {
         // While entries are vanishing, the source may be losing data that it will get back.
         if (!losing && !dropped) {
             entries.forgetAbsent(namespace, theirs.keySet(), ours.keySet());
+        }
+        attempt("gray releases in " + namespace, () -> followReleases(namespace, searched, theirs, ours));
+    }
+
+    private void followReleases(
+            String namespace, List<ConfigKey> searched, Map<ConfigKey, Listed> theirs, Map<ConfigKey, Listed> ours)
+            throws IOException, InterruptedException {
+        Releases releases = new Releases(entries, namespace);
+        Set<ConfigKey> keys = new TreeSet<>(releases.keys());
+        searched.stream().filter(theirs::containsKey).forEach(keys::add);
+        for (ConfigKey key : keys) {
+            Pass pass = passes.get();
+            releases.settle(
+                    pass,
+                    theirs.getOrDefault(key, entries.source().place(key)),
+                    ours.getOrDefault(key, entries.target().place(key)));
+            marks.save();
+            Set<String> before = Objects.requireNonNullElse(said.remove(key), Set.of());
+            pass.outcomes().forEach((item, outcome) -> {
+                String line = item + ": " + outcome.reason();
+                if (outcome.isCopied()) {
+                    log.accept(item + ": copied");
+                } else if (outcome.state() == Pass.State.WITHDRAWN) {
+                    log.accept(line + ", and so at the target");
+                } else if (outcome.state() != Pass.State.EQUAL) {
+                    said.computeIfAbsent(key, any -> new HashSet<>()).add(line);
+                    if (!before.contains(line)) {
+                        log.accept(line);
+                    }
+                }
+            });
+            pass.notes().stream().filter(releaseNotes::add).forEach(log);
         }
     }
 

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Creates an entry together with its history. */
 record History(EntryApi source, EntryApi target) {
@@ -32,12 +30,14 @@ record History(EntryApi source, EntryApi target) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS[XXX][XX]", Locale.ROOT);
 
-    private record Row(long id, boolean gray) {}
+    /** Nacos 3.0 marks the version of a gray release without naming it. */
+    record Row(long id, boolean gray, String grayName) {}
 
     /** Takes the newest versions, without a gap between them. */
     void create(Pass pass, Listed listed, Entry entry) throws RemoteException, InterruptedException {
         List<Map<String, Object>> versions = new ArrayList<>();
-        List<Row> rows = rows(listed);
+        List<Row> rows =
+                rows(source, listed).stream().filter(row -> !row.gray()).toList();
         long bytes = 0;
         for (Row row : rows) {
             JsonNode version = versions.size() < VERSIONS_MAX ? read(listed, row) : null;
@@ -55,8 +55,8 @@ record History(EntryApi source, EntryApi target) {
                         .withJson(Map.of("entry", entry.fields(), "versions", versions)));
     }
 
-    /** Returns the rows of the plain entry, the newest first. */
-    private List<Row> rows(Listed listed) throws RemoteException, InterruptedException {
+    /** Returns the rows of an entry and of its gray releases, the newest first. */
+    static List<Row> rows(EntryApi source, Listed listed) throws RemoteException, InterruptedException {
         Call call = source.server().speaksV3()
                 ? Call.get("v3/admin/cs/history/list")
                 : Call.get("v1/cs/history").with("search", "accurate");
@@ -66,10 +66,10 @@ record History(EntryApi source, EntryApi target) {
                         source.about(listed, call),
                         row -> new Row(
                                 row.path("id").asLong(0),
-                                Json.text(row, "publishType").equals("gray")),
+                                Json.text(row, "publishType").equals("gray"),
+                                Json.text(row, "grayName")),
                         Row::id)
                 .stream()
-                .filter(row -> !row.gray())
                 .sorted(Comparator.comparingLong(Row::id).reversed())
                 .toList();
     }
@@ -101,8 +101,7 @@ record History(EntryApi source, EntryApi target) {
 
     /** Before Nacos 2.5 a version has no type, description or tags. A rollback then keeps the present ones. */
     private static Map<String, String> content(JsonNode version, Entry present) throws RemoteException {
-        String details = Json.text(version, "extInfo");
-        if (details.isEmpty()) {
+        if (Json.text(version, "extInfo").isEmpty()) {
             Map<String, String> now = present.fields();
             return EntryApi.fields(
                     version,
@@ -110,13 +109,9 @@ record History(EntryApi source, EntryApi target) {
                     now.getOrDefault("desc", ""),
                     now.getOrDefault("configTags", ""));
         }
-        try {
-            JsonNode then = JsonMapper.shared().readTree(details);
-            return EntryApi.fields(
-                    version, Json.text(then, "type"), Json.text(then, "c_desc"), Json.text(then, "config_tags"));
-        } catch (JacksonException e) {
-            throw RemoteException.unusable("extInfo of a version: malformed (expected: JSON)");
-        }
+        JsonNode then = Json.embedded(version, "extInfo");
+        return EntryApi.fields(
+                version, Json.text(then, "type"), Json.text(then, "c_desc"), Json.text(then, "config_tags"));
     }
 
     private static long millis(JsonNode time) throws RemoteException {

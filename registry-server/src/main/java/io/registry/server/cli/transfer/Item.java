@@ -12,7 +12,7 @@ record Item(Kind kind, String name) implements Comparable<Item> {
     enum Kind {
         NAMESPACE("namespace", "namespaces"),
         ENTRY(ImportMark.ENTRY, "entries"),
-        BETA("beta release of", "beta releases"),
+        RELEASE("gray release of", "gray releases"),
         SERVICE("service", "services"),
         CLUSTER("cluster", "cluster settings"),
         INSTANCE(ImportMark.INSTANCE, "persistent instances"),

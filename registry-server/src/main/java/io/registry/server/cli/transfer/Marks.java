@@ -100,14 +100,16 @@ final class Marks {
 
     /** Among the items whose names have a prefix, forgets those that neither side has. They are new if they return. */
     void retain(Item.Kind kind, String prefix, Predicate<Item> exists) {
+        items(kind, prefix).stream().filter(exists.negate()).forEach(item -> set(item, Values.ABSENT));
+    }
+
+    /** Returns the items whose names have a prefix, and whose marks apply to these sides. */
+    List<Item> items(Item.Kind kind, String prefix) {
         String first = new Item(kind, prefix).toString();
-        for (String key :
-                List.copyOf(marks.subMap(first, first + Character.MAX_VALUE).keySet())) {
-            Item item = new Item(kind, prefix + key.substring(first.length()));
-            if (!exists.test(item)) {
-                set(item, Values.ABSENT);
-            }
-        }
+        return marks.subMap(first, first + Character.MAX_VALUE).values().stream()
+                .filter(this::applies)
+                .map(mark -> new Item(kind, prefix + mark.item().substring(first.length())))
+                .toList();
     }
 
     /** A failure stops no copying: {@link #notes} reports it, and the next call tries again. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copying null in a dry run
  */
-record Report(@Nullable Pass copying, Pass comparison, Options options) {
+record Report(@Nullable Pass copying, Pass comparison, Options options, boolean withNacos) {
 
     private static final class Counts {
         int all;
@@ -87,10 +87,17 @@ record Report(@Nullable Pass copying, Pass comparison, Options options) {
         if (!options.namespaces().isEmpty()) {
             left.add("other namespaces");
         }
-        if (comparison.notes().contains(Entries.BETAS_UNKNOWN)) {
-            left.add(Item.Kind.BETA.many);
+        if (comparison.notes().contains(Releases.BETAS_UNKNOWN)) {
+            left.add("beta releases");
         }
-        left.add(options.parts().contains(Options.Part.ENTRIES) ? "tagged texts" : "entries");
+        if (!options.parts().contains(Options.Part.ENTRIES)) {
+            left.add("entries");
+        } else if (withNacos) {
+            left.add(
+                    options.imports()
+                            ? "tagged texts that Nacos's history does not name"
+                            : "gray releases that only Nacos has");
+        }
         left.add(
                 options.parts().contains(Options.Part.SERVICES) ? "ephemeral instances and their weights" : "services");
         left.add(options.parts().contains(Options.Part.USERS) ? "the administrator's password" : "users");

@@ -48,11 +48,16 @@ public final class Transfer implements AutoCloseable {
         }
         Pass comparison = walk(false);
         marks.notes().forEach(comparison::note);
-        return new Report(copying, comparison, options).print(out);
+        boolean withNacos = source.product() != target.product();
+        return new Report(copying, comparison, options, withNacos).print(out);
+    }
+
+    private Pass pass(boolean writes) {
+        return new Pass(writes, options, marks, List.of(source, target), workers, out);
     }
 
     private Pass walk(boolean writes) throws IOException, InterruptedException {
-        Pass pass = new Pass(writes, options, marks, List.of(source, target), workers, out);
+        Pass pass = pass(writes);
         Set<Options.Part> parts = options.parts();
         Set<String> ids = parts.equals(Set.of(Options.Part.USERS)) ? Set.of() : namespaces.settle(pass);
         if (parts.contains(Options.Part.ENTRIES)) {
@@ -72,7 +77,7 @@ public final class Transfer implements AutoCloseable {
 
     /** After {@link #run}, copies changes of entries until the thread is interrupted. It outlasts any outage. */
     public void follow(Duration interval, Consumer<String> log) throws InterruptedException {
-        Follower follower = new Follower(namespaces, entries, log);
+        Follower follower = new Follower(namespaces, entries, () -> pass(true), log);
         while (true) {
             follower.round();
             Workers.pause(interval);

@@ -1,0 +1,235 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.api.error.RegistryException;
+import io.registry.proto.codec.ConfigAnswers;
+import io.registry.server.cli.shell.Workers;
+import io.registry.server.cli.transfer.EntryApi.Listed;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.GrayRules;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
+import io.registry.server.remote.RemoteServer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** The calls about gray releases of one side. Nacos has only a beta and tags, and lists neither. */
+record ReleaseApi(EntryApi entries) {
+
+    private static final String GRAY = EntryApi.V3 + "/gray";
+
+    /** Nacos serves a tagged text from a cache, which follows a write a moment later. */
+    private static final Duration CACHE_PAUSE = Duration.ofMillis(100);
+
+    private static final int CACHE_READS_MAX = 30;
+
+    /**
+     * @param md5 of the stored text
+     * @param text null in a list
+     * @param type empty unless it is known to have no plain entry
+     * @param modifiedMillis 0 if unknown
+     */
+    record Release(GrayRule rule, String md5, @Nullable String text, String dataKey, String type, long modifiedMillis) {
+
+        Values values() {
+            Map<String, String> fields = Map.of(
+                    "content", md5, "encryptedDataKey", dataKey, rule.kind().parameter(), rule.expression());
+            return new Values(fields, Values.digest(fields), modifiedMillis);
+        }
+
+        @Override
+        public String toString() {
+            return md5;
+        }
+    }
+
+    private RemoteServer server() {
+        return entries.server();
+    }
+
+    boolean isNacos() {
+        return server().product() != RemoteServer.Product.REGISTRY;
+    }
+
+    /** From 2.5 on, Nacos names a tag like a release, and has its changes in the history. */
+    private boolean namesTags() {
+        return !server().version().matches("(1|2\\.[0-4])\\..*");
+    }
+
+    /** Returns the releases of a namespace by entry and name; none of Nacos, or of a server that is too old for them. */
+    Map<ConfigKey, Map<String, Release>> list(String namespace) throws RemoteException, InterruptedException {
+        Map<ConfigKey, Map<String, Release>> found = new HashMap<>();
+        if (isNacos()) {
+            return found;
+        }
+        try {
+            server().list(
+                            Call.get(GRAY + "/list").with("namespaceId", namespace),
+                            row -> Map.entry(
+                                    new ConfigKey(
+                                            namespace, Json.required(row, "groupName"), Json.required(row, "dataId")),
+                                    own(row, null)),
+                            each -> List.of(
+                                    each.getKey(), each.getValue().rule().name()))
+                    .forEach(each -> found.computeIfAbsent(each.getKey(), any -> new HashMap<>())
+                            .put(each.getValue().rule().name(), each.getValue()));
+        } catch (RemoteException e) {
+            if (!e.isUnknownCall()) {
+                throw e;
+            }
+        }
+        return found;
+    }
+
+    /** Returns the names of the tagged texts that Nacos's history shows for an entry, also of stopped ones. */
+    List<String> tags(Listed entry) throws RemoteException, InterruptedException {
+        return !namesTags()
+                ? List.of()
+                : History.rows(entries, entry).stream()
+                        .map(History.Row::grayName)
+                        .filter(name -> name.startsWith(GrayRule.TAG_PREFIX))
+                        .toList();
+    }
+
+    /** Returns a release with its text, or null. */
+    @Nullable
+    Release read(Listed entry, String name) throws RemoteException, InterruptedException {
+        if (isNacos()) {
+            return name.equals(GrayRule.BETA)
+                    ? beta(entry)
+                    : name.startsWith(GrayRule.TAG_PREFIX) ? tagged(entry, name) : null;
+        }
+        JsonNode row = server().call(entries.about(entry, Call.get(GRAY)).with("grayName", name))
+                .path(0);
+        return row.isObject() ? own(row, text(row)) : null;
+    }
+
+    private static Release own(JsonNode row, @Nullable String text) throws RemoteException {
+        for (GrayRule.Kind kind : GrayRule.Kind.values()) {
+            if (row.hasNonNull(kind.parameter())) {
+                return new Release(
+                        rule(Json.text(row, "grayName"), kind, Json.text(row, kind.parameter())),
+                        Json.required(row, "md5"),
+                        text,
+                        Json.text(row, "encryptedDataKey"),
+                        row.path("hasPlainText").asBoolean(true) ? "" : Json.text(row, "type"),
+                        row.path("modifyTime").asLong(0));
+            }
+        }
+        throw RemoteException.unusable("a gray release has no rule that this build knows");
+    }
+
+    private @Nullable Release beta(Listed entry) throws RemoteException, InterruptedException {
+        JsonNode row = server().find(aboutBeta("GET", entry));
+        if (row == null || !row.isObject()) {
+            return null;
+        }
+        String addresses = row.hasNonNull("betaIps")
+                ? Json.text(row, "betaIps")
+                : Json.text(Json.embedded(row, "grayRule"), "expr");
+        String text = text(row);
+        return new Release(
+                rule(GrayRule.BETA, GrayRule.Kind.ADDRESSES, addresses),
+                ConfigOperator.md5(text),
+                text,
+                Json.text(row, "encryptedDataKey"),
+                "",
+                row.path("modifyTime").asLong(0));
+    }
+
+    /** Only the clients' call shows a tagged text. It would show the beta to a caller whose address is in that. */
+    private @Nullable Release tagged(Listed entry, String name) throws RemoteException, InterruptedException {
+        String tag = name.substring(GrayRule.TAG_PREFIX.length());
+        GrayRule rule = rule(name, GrayRule.Kind.LABELS, GrayClient.TAG_LABEL + "=" + tag);
+        ConfigKey key = entry.key();
+        try {
+            String text = server().text(Call.get(EntryApi.V1)
+                    .with(Map.of("dataId", key.dataId(), "group", key.group(), "tenant", entry.tenant(), "tag", tag))
+                    .withHeaders(Map.of("X-Forwarded-For", "0.0.0.0")));
+            return new Release(rule, ConfigOperator.md5(text), text, "", "", 0);
+        } catch (RemoteException e) {
+            if (e.status() != 404 || !e.reason().contains(ConfigAnswers.ABSENT)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private static String text(JsonNode row) throws RemoteException {
+        Json.required(row, "content");
+        return EntryApi.storedText(row);
+    }
+
+    private static GrayRule rule(String name, GrayRule.Kind kind, String expression) throws RemoteException {
+        try {
+            return GrayRules.of(name, kind, expression);
+        } catch (RegistryException e) {
+            throw RemoteException.unusable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Starts or replaces a release, which must have its text. This project refuses that if the text has changed since it
+     * was read as {@code before}. Nacos gets no condition, since with one it refuses every change of the rule.
+     */
+    void write(Listed place, Release release, @Nullable Release before) throws RemoteException, InterruptedException {
+        GrayRule rule = release.rule();
+        Call call = entries.about(place, isNacos() ? Call.of("POST", entries.path()) : Call.of("PUT", GRAY))
+                .with("content", Objects.requireNonNull(release.text()))
+                .with("encryptedDataKey", release.dataKey());
+        call = release.type().isEmpty() ? call : call.with("type", release.type());
+        String tag = rule.tag();
+        if (!isNacos()) {
+            server().call(call.with("grayName", rule.name())
+                    .with(rule.kind().parameter(), rule.expression())
+                    .with("casMd5", before == null ? EntryApi.NO_MD5 : before.md5()));
+        } else if (tag == null) {
+            server().call(call.withHeaders(Map.of("betaIps", rule.expression())));
+        } else {
+            server().call(call.with("tag", tag));
+            awaitCache(place, rule.name(), release.md5());
+        }
+    }
+
+    void stop(Listed place, Release before) throws RemoteException, InterruptedException {
+        String name = before.rule().name();
+        String tag = before.rule().tag();
+        if (!isNacos()) {
+            server().call(entries.about(place, Call.of("DELETE", GRAY))
+                    .with(Map.of("grayName", name, "casMd5", before.md5())));
+        } else if (tag == null) {
+            server().call(aboutBeta("DELETE", place));
+        } else {
+            server().call(entries.about(place, Call.of("DELETE", entries.path()))
+                    .with("tag", namesTags() ? name : tag));
+            awaitCache(place, name, "");
+        }
+    }
+
+    private void awaitCache(Listed place, String name, String md5) throws RemoteException, InterruptedException {
+        for (int reads = 0; reads < CACHE_READS_MAX; reads++) {
+            Release served = tagged(place, name);
+            if (md5.equals(served == null ? "" : served.md5())) {
+                return;
+            }
+            Workers.pause(CACHE_PAUSE);
+        }
+        throw RemoteException.unusable("Nacos has accepted the change, but does not serve it");
+    }
+
+    private Call aboutBeta(String method, Listed entry) {
+        return entries.about(
+                entry,
+                server().speaksV3()
+                        ? Call.of(method, EntryApi.V3 + "/beta")
+                        : Call.of(method, EntryApi.V1).with("beta", true));
+    }
+}

@@ -1,0 +1,167 @@
+package io.registry.server.cli.transfer;
+
+import io.registry.server.cli.transfer.EntryApi.Entry;
+import io.registry.server.cli.transfer.EntryApi.Listed;
+import io.registry.server.cli.transfer.ReleaseApi.Release;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.persistent.ImportMark;
+import io.registry.server.remote.RemoteException;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the gray releases of one namespace, each after its entry. It also stops the copy of one that the
+ * source has stopped, since that would hide every later change of the entry from its clients.
+ *
+ * <p><b>Threading</b>: thread-safe, if one thread at a time works on an entry.
+ */
+final class Releases {
+
+    static final String BETAS_UNKNOWN = "Nacos fails to say which entries have a beta release; make sure that none has";
+
+    private final ReleaseApi source;
+    private final ReleaseApi target;
+    private final Options options;
+    private final Marks marks;
+    private final Map<ConfigKey, Map<String, Release>> theirs;
+    private final Map<ConfigKey, Map<String, Release>> ours;
+
+    /** The names that a list or a mark shows. */
+    private final Map<ConfigKey, Set<String>> known = new HashMap<>();
+
+    Releases(Entries entries, String namespace) throws RemoteException, InterruptedException {
+        this.source = new ReleaseApi(entries.source());
+        this.target = new ReleaseApi(entries.target());
+        this.options = entries.options();
+        this.marks = entries.marks();
+        this.theirs = source.list(namespace);
+        this.ours = target.list(namespace);
+        theirs.forEach((key, releases) -> namesOf(key).addAll(releases.keySet()));
+        ours.forEach((key, releases) -> namesOf(key).addAll(releases.keySet()));
+        for (Item item : marks.items(Item.Kind.RELEASE, namespace + "/")) {
+            String[] parts = item.name().split("[/ ]", -1);
+            if (parts.length == 4) {
+                namesOf(new ConfigKey(namespace, parts[1], parts[2])).add(parts[3]);
+            }
+        }
+    }
+
+    private Set<String> namesOf(ConfigKey key) {
+        return known.computeIfAbsent(key, any -> new TreeSet<>());
+    }
+
+    /** Returns the entries that are known to have releases. Nacos may have some for any other. */
+    Set<ConfigKey> keys() {
+        return known.keySet();
+    }
+
+    void settle(Pass pass, Listed from, Listed to) throws IOException, InterruptedException {
+        String entry = ImportMark.name(from.key());
+        Set<String> names = new TreeSet<>(known.getOrDefault(from.key(), Set.of()));
+        if (source.isNacos()) {
+            names.add(GrayRule.BETA);
+            pass.attempt(new Item(Item.Kind.LIST, "tagged texts of " + entry), () -> names.addAll(source.tags(from)));
+        }
+        for (String name : names) {
+            Item item = new Item(Item.Kind.RELEASE, entry + " " + name);
+            pass.attempt(item, () -> settle(pass, item, name, from, to));
+        }
+    }
+
+    private void settle(Pass pass, Item item, String name, Listed from, Listed to)
+            throws IOException, InterruptedException {
+        Release wanted;
+        try {
+            wanted = find(source, theirs, from, name);
+        } catch (RemoteException e) {
+            // A cluster of Nacos 2.5.1 with embedded storage answers every query for a beta with an error in a 200.
+            if (e.status() != 200) {
+                throw e;
+            }
+            pass.note(BETAS_UNKNOWN);
+            return;
+        }
+        String obstacle = wanted == null ? "" : obstacle(from.key(), wanted.rule());
+        if (!obstacle.isEmpty()) {
+            pass.leave(item, obstacle);
+            return;
+        }
+        Release present = find(target, ours, to, name);
+        if (wanted != null) {
+            pass.settle(
+                    item,
+                    wanted.values(),
+                    present == null ? Values.ABSENT : present.values(),
+                    () -> target.write(to, withText(from, wanted), present));
+        } else if (present != null) {
+            stopOrName(pass, item, present, from, to);
+        } else if (pass.writes()) {
+            marks.set(item, Values.ABSENT);
+        }
+    }
+
+    private static @Nullable Release find(
+            ReleaseApi side, Map<ConfigKey, Map<String, Release>> listed, Listed entry, String name)
+            throws RemoteException, InterruptedException {
+        return side.isNacos()
+                ? side.read(entry, name)
+                : listed.getOrDefault(entry.key(), Map.of()).get(name);
+    }
+
+    /** Returns why a release would not be the same on both sides, or the empty text. */
+    private String obstacle(ConfigKey key, GrayRule rule) {
+        if (!source.isNacos() && !target.isNacos()) {
+            return "";
+        }
+        if (rule.tag() != null) {
+            return key.dataId().startsWith("cipher-") ? "Nacos does not show the stored text of an encrypted tag" : "";
+        }
+        if (!rule.isBeta()) {
+            return "Nacos has only a beta and tags, so its clients get the plain text there";
+        }
+        return rule.expression().contains("/") ? "a beta of Nacos matches single addresses, but no network" : "";
+    }
+
+    private Release withText(Listed from, Release listed) throws RemoteException, InterruptedException {
+        Release read =
+                listed.text() != null ? listed : source.read(from, listed.rule().name());
+        if (read == null || !read.values().fingerprint().equals(listed.values().fingerprint())) {
+            throw RemoteException.unusable("the source has changed it meanwhile");
+        }
+        return read;
+    }
+
+    private void stopOrName(Pass pass, Item item, Release present, Listed from, Listed to)
+            throws IOException, InterruptedException {
+        Change change = marks.change(item, Values.ABSENT, present.values());
+        if (change != Change.DELETED_AT_SOURCE) {
+            pass.onlyAtTarget(item, change.text);
+            return;
+        }
+        if (!Change.AT_SOURCE.isCopied(item, options, false)) {
+            pass.onlyAtTarget(item, "stopped at the source; --overwrite stops it");
+            return;
+        }
+        Entry wanted = source.entries().read(from);
+        Entry plain = target.entries().read(to);
+        if (wanted == null && plain != null) {
+            pass.onlyAtTarget(item, "gone at the source, with its entry");
+        } else if (pass.writes() && awaitsText(from.key(), wanted, plain)) {
+            // After a promotion, its clients would see the old text again.
+            pass.leave(item, "stopped at the source; it stays until the new text of its entry is copied");
+        } else {
+            pass.withdraw(item, "stopped at the source", () -> target.stop(to, present));
+        }
+    }
+
+    private boolean awaitsText(ConfigKey key, @Nullable Entry wanted, @Nullable Entry plain) {
+        Change change = marks.change(EntryApi.item(key), EntryApi.values(wanted), EntryApi.values(plain));
+        return (change == Change.NEW || change == Change.AT_SOURCE)
+                && (wanted == null || plain == null || !wanted.md5().equals(plain.md5()));
+    }
+}
