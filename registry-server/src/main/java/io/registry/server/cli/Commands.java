@@ -4,6 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.cli.config.EditCommand;
 import io.registry.server.cli.config.EntryCommand;
 import io.registry.server.cli.config.FolderCommand;
+import io.registry.server.cli.config.GrayCommand;
 import io.registry.server.cli.config.ListCommand;
 import io.registry.server.cli.config.PullCommand;
 import io.registry.server.cli.naming.DrainCommand;
@@ -58,6 +59,16 @@ public final class Commands {
                         row("delete", EntryCommand.Delete.class),
                         row("history", EntryCommand.History.class),
                         row("rollback", EntryCommand.Rollback.class),
+                        group(
+                                "gray",
+                                "Gives a text to some clients first.",
+                                row("list", GrayCommand.ListAll.class),
+                                row("get", GrayCommand.Text.class),
+                                row("start", GrayCommand.Start.class),
+                                row("widen", GrayCommand.Widen.class),
+                                row("listeners", GrayCommand.Listeners.class),
+                                row("promote", GrayCommand.Promote.class),
+                                row("stop", GrayCommand.Stop.class)),
                         row("pull", PullCommand.class),
                         row("diff", FolderCommand.Diff.class),
                         row("apply", FolderCommand.Apply.class)),

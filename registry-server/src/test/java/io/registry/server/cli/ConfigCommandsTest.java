@@ -3,13 +3,20 @@ package io.registry.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.Endpoint;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +75,127 @@ class ConfigCommandsTest {
         assertThat(shell.run("config get G/a").is(1).out()).isEmpty();
         shell.ok("config rollback G/a", history("G/a").get(0).replaceFirst(" .*", ""));
         assertThat(shell.ok("config get G/a")).isEqualTo(text);
+    }
+
+    /** Begins a long poll that declares an address, and holds this text. */
+    private void listen(String address, String text) {
+        String listening = "a\2G\2" + ConfigOperator.md5(text) + "\2" + shell.namespace() + "\1";
+        var unused = Endpoint.http(false)
+                .build()
+                .sendAsync(
+                        Administrator.request(SERVER.url("/v1/cs/configs/listener"))
+                                .header("Content-Type", "application/x-www-form-urlencoded")
+                                .header("Long-Pulling-Timeout", "30000")
+                                .header("X-Real-IP", address)
+                                .POST(HttpRequest.BodyPublishers.ofString(
+                                        "Listening-Configs=" + URLEncoder.encode(listening, StandardCharsets.UTF_8)))
+                                .build(),
+                        HttpResponse.BodyHandlers.discarding());
+        Await.until(
+                address + " listens",
+                Duration.ofMinutes(1),
+                () -> shell.ok("config gray listeners G/a").contains(address));
+    }
+
+    @Test
+    void aGrayReleaseIsPlannedStartedWidenedAndPromoted() throws IOException {
+        publish("a", "old");
+        listen("10.0.0.1", "old");
+        listen("10.0.0.2", "old");
+        Shell.Ended plan = shell.run("config gray start G/a canary --addresses=10.0.0.1 --dry-run")
+                .is(0);
+        assertThat(plan.out()).contains("10.0.0.1").doesNotContain("10.0.0.2");
+        assertThat(plan.err()).startsWith("1 of 2 listeners would get it");
+        assertThat(shell.ok("config gray list --json")).isEqualTo("[]\n");
+
+        assertThat(shell.ok("config gray start G/a canary --addresses=10.0.0.3 -m why", file("new", "new")))
+                .isEqualTo("started canary of G/a\n");
+        assertThat(shell.ok("config gray start G/a canary --text=new")).startsWith("unchanged");
+        listen("10.0.0.3", "new");
+        assertThat(shell.ok("config gray listeners G/a")).containsPattern("10.0.0.3 .* canary +current");
+        assertThat(shell.ok("config gray widen G/a canary --percent=100 --json"))
+                .contains("\"result\":\"updated\",\"grayName\":\"canary\"");
+        assertThat(shell.ok("config gray list"))
+                .isEqualTo(shell.ok("config gray list G/a"))
+                .contains("percent 100");
+        assertThat(shell.ok("config gray get G/a canary")).isEqualTo("new");
+
+        shell.run("config gray promote G/a canary --cas", ConfigOperator.md5("old"))
+                .is(2);
+        assertThat(shell.run("config gray promote G/a canary").is(0).err()).isEmpty();
+        assertThat(shell.ok("config get G/a")).isEqualTo("new");
+        assertThat(history("G/a"))
+                .anyMatch(line -> line.matches(".* gray canary started .* why"))
+                .anyMatch(line -> line.contains(" gray canary ended "));
+        Stream.of("get", "promote", "stop", "widen --percent=5")
+                .forEach(command ->
+                        shell.run("config gray " + command + " G/a canary").is(1));
+    }
+
+    @Test
+    void commandsReadThePlainTextAndWarnOfReleasesThatAChangeMissesOrStops() throws IOException {
+        publish("a", "old");
+        shell.ok("config gray start G/a all --percent=100 --text=gray");
+        String missed = "G/a: the change does not reach the clients of the gray release all\n";
+        assertThat(shell.ok("config get G/a")).isEqualTo("old");
+        shell.ok("config pull", folder);
+        assertThat(folder.resolve("G/a")).hasContent("old");
+        assertThat(shell.run("config put G/a --text=old").is(0).err()).isEmpty();
+
+        assertThat(shell.run("config put G/a --text=put").is(0).err()).isEqualTo(missed);
+        assertThat(shell.with("EDITOR", "echo more >>")
+                        .run("config edit G/a")
+                        .is(0)
+                        .err())
+                .isEqualTo(missed);
+        assertThat(shell.run("config apply", folder).is(0).err()).isEqualTo(missed);
+        List<String> versions = history("G/a").stream()
+                .map(line -> line.replaceFirst(" .*", ""))
+                .toList();
+        assertThat(shell.run("config rollback G/a", versions.get(0)).is(0).err())
+                .isEqualTo(missed);
+        assertThat(shell.run("config rollback G/a", versions.get(3)).is(2).err())
+                .contains("of the gray release all");
+        assertThat(shell.ok("config get G/a")).isEqualTo("putmore\n");
+
+        shell.ok("config gray start G/a some --labels=env=test --text=some");
+        assertThat(shell.ok("config gray stop G/a some")).isEqualTo("stopped some of G/a\n");
+        assertThat(shell.run("config delete G/a").is(0).err())
+                .isEqualTo("G/a: the deletion stops the gray release all\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --text=[]                           | --percent: missing
+            --text=[] --percent=5 --labels=a=b  | several are given
+            --text=[] --percent=101             | percent: 101 (expected: a whole number from 1 to 100)
+            --text=[] --addresses=10.0.0.0/33   | addresses: 10.0.0.0/33
+            --text=[ --percent=5                | well-formed json
+            --text=[ --percent=5 --dry-run      | well-formed json
+            """)
+    void aBadGrayReleaseIsNotStarted(String options, String reason) {
+        assertThat(shell.run("config gray start a.json canary " + options).is(2).err())
+                .contains(reason);
+        assertThat(shell.ok("config gray list --json")).isEqualTo("[]\n");
+    }
+
+    @Test
+    void aServerWithoutGrayReleasesCausesNoWarning() throws IOException {
+        try (Stub old = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().contains("/gray")) {
+                RecordedNacos.send(exchange, 501, "not supported");
+            } else {
+                Stub.forward(exchange, side, body -> body);
+            }
+        })) {
+            Shell there = shell.with(ServerOptions.SERVER, old.address());
+            file("G/a", "applied");
+            assertThat(List.of(
+                            there.run("config put G/a --text=put"),
+                            there.run("config apply", folder),
+                            there.run("config delete G/a")))
+                    .allSatisfy(ended -> assertThat(ended.is(0).err()).isEmpty());
+        }
     }
 
     @Test

@@ -48,7 +48,7 @@ public final class EditCommand extends EntryCommand {
             throw new CommandFailure(CommandFailure.describe(e) + "; your text is in " + file);
         }
         Files.delete(file);
-        return report(terminal, key, written, before == null ? "created" : "updated");
+        return reportEdit(terminal, store, key, written, before == null ? "created" : "updated");
     }
 
     /** Returns null if the text was left as it is. */

@@ -1,13 +1,15 @@
 package io.registry.server.cli.config;
 
+import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.remote.Json;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** An entry or a version as the server shows it. A row of a list has no text. */
+/** An entry, a gray release or a version as the server shows it. A row of a list has no text. */
 record Entry(JsonNode json) {
 
     static final String DATA_KEY = "encryptedDataKey";
@@ -25,6 +27,19 @@ record Entry(JsonNode json) {
 
     String field(String name) {
         return Json.text(json, name);
+    }
+
+    long millis(String name) {
+        return json.path(name).asLong(0);
+    }
+
+    /** That of a gray release. */
+    GrayRule rule() {
+        GrayRule.Kind kind = Stream.of(GrayRule.Kind.values())
+                .filter(each -> json.hasNonNull(each.parameter()))
+                .findFirst()
+                .orElse(GrayRule.Kind.ADDRESSES);
+        return GrayRules.of(field("grayName"), kind, field(kind.parameter()));
     }
 
     String text() {

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands about one entry. */
 public abstract class EntryCommand extends ConfigCommand {
@@ -38,26 +39,63 @@ public abstract class EntryCommand extends ConfigCommand {
     Format format = new Format();
 
     final ConfigKey key(Terminal terminal) throws UsageError {
+        return parse(namespace.get(terminal), group, name);
+    }
+
+    static ConfigKey parse(String namespace, String group, String name) throws UsageError {
         int slash = name.indexOf('/');
         if (slash >= 0 && !group.isEmpty()) {
             throw new UsageError("--group: has no effect (expected: only if ENTRY names no group)");
         }
         String named = slash >= 0 ? name.substring(0, slash) : group.isEmpty() ? ServiceKey.DEFAULT_GROUP : group;
-        return ConfigNames.key(namespace.get(terminal), named, name.substring(slash + 1));
+        return ConfigNames.key(namespace, named, name.substring(slash + 1));
     }
 
     final int report(Terminal terminal, ConfigKey key, boolean written, String what) {
         String result = written ? what : "unchanged";
-        format.print(
-                terminal,
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("namespaceId", key.namespace())
-                        .put("groupName", key.group())
-                        .put("dataId", key.dataId())
-                        .put("result", result),
-                result + " " + Entry.name(key));
+        format.print(terminal, json(key, result), result + " " + Entry.name(key));
         return 0;
+    }
+
+    /** Reports a write of the plain text, and the gray releases that it does not reach. */
+    final int reportEdit(Terminal terminal, EntryStore store, ConfigKey key, boolean written, String what)
+            throws InterruptedException {
+        if (written) {
+            GrayWarnings.of(terminal, store, key).unreached(key);
+        }
+        return report(terminal, key, written, what);
+    }
+
+    static ObjectNode json(ConfigKey key, String result) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("namespaceId", key.namespace())
+                .put("groupName", key.group())
+                .put("dataId", key.dataId())
+                .put("result", result);
+    }
+
+    final int print(Terminal terminal, Entry entry) {
+        if (format.isJson()) {
+            terminal.printJson(entry.json());
+        } else {
+            terminal.printText(entry.text());
+        }
+        return 0;
+    }
+
+    static String content(Terminal terminal, Path file, String text) throws UsageError, IOException {
+        if (file.toString().equals("-")) {
+            return text.isEmpty() ? Draft.read(terminal.in(), Draft.BYTES_MAX) : text;
+        }
+        if (!text.isEmpty()) {
+            throw new UsageError("--text: given with FILE (expected: one of them)");
+        }
+        // It may be a secret text that was meant for --text.
+        if (!Files.exists(file)) {
+            throw new UsageError("FILE: no such file (expected: a file, or the text in --text)");
+        }
+        return Draft.read(file, Draft.BYTES_MAX);
     }
 
     private static int absent(Terminal terminal, ConfigKey key) {
@@ -71,15 +109,7 @@ public abstract class EntryCommand extends ConfigCommand {
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
             Entry entry = store(terminal, "").find(EntryStore.about("GET", EntryStore.PATH, key));
-            if (entry == null) {
-                return absent(terminal, key);
-            }
-            if (format.isJson()) {
-                terminal.printJson(entry.json());
-            } else {
-                terminal.printText(entry.text());
-            }
-            return 0;
+            return entry == null ? absent(terminal, key) : print(terminal, entry);
         }
     }
 
@@ -113,36 +143,28 @@ public abstract class EntryCommand extends ConfigCommand {
                         "--type: " + type + " (expected: text, yaml, json, xml, properties, toml or html)");
             }
             EntryStore store = store(terminal, message.text);
-            Draft draft = new Draft(key, content(terminal), known == null ? Map.of() : Map.of("type", known));
+            Draft draft =
+                    new Draft(key, content(terminal, file, text), known == null ? Map.of() : Map.of("type", known));
             Entry before = store.read(key);
             if (!md5.isEmpty() && (before == null || !before.md5().equalsIgnoreCase(md5))) {
                 throw new CommandFailure(
                         "--cas: the entry " + (before == null ? "is absent" : "has the MD5 " + before.md5()));
             }
             draft.check(before, !syntax.off, terminal);
-            return report(
+            return reportEdit(
                     terminal,
+                    store,
                     key,
                     !draft.matches(before) && store.put(draft, before),
                     before == null ? "created" : "updated");
         }
-
-        private String content(Terminal terminal) throws UsageError, IOException {
-            if (file.toString().equals("-")) {
-                return text.isEmpty() ? Draft.read(terminal.in(), Draft.BYTES_MAX) : text;
-            }
-            if (!text.isEmpty()) {
-                throw new UsageError("--text: given with FILE (expected: one of them)");
-            }
-            // It may be a secret text that was meant for --text.
-            if (!Files.exists(file)) {
-                throw new UsageError("FILE: no such file (expected: a file, or the text in --text)");
-            }
-            return Draft.read(file, Draft.BYTES_MAX);
-        }
     }
 
-    @Command(description = {"Deletes an entry. Its versions stay.", "Exits with 1 if there is none."})
+    @Command(
+            description = {
+                "Deletes an entry, and stops its gray releases. Its versions stay.",
+                "Exits with 1 if there is none."
+            })
     public static final class Delete extends EntryCommand {
 
         @Mixin
@@ -153,7 +175,13 @@ public abstract class EntryCommand extends ConfigCommand {
             ConfigKey key = key(terminal);
             EntryStore store = store(terminal, message.text);
             Entry before = store.read(key);
-            return before == null ? absent(terminal, key) : report(terminal, key, store.delete(key, before), "deleted");
+            if (before == null) {
+                return absent(terminal, key);
+            }
+            GrayWarnings warnings = GrayWarnings.of(terminal, store, key);
+            boolean written = store.delete(key, before);
+            warnings.stopped(key);
+            return report(terminal, key, written, "deleted");
         }
     }
 
@@ -161,6 +189,15 @@ public abstract class EntryCommand extends ConfigCommand {
     public static final class History extends EntryCommand {
 
         private static final Map<String, String> CHANGES = Map.of("I", "created", "U", "updated", "D", "deleted");
+        private static final Map<String, String> GRAY_CHANGES = Map.of("I", "started", "U", "updated", "D", "ended");
+
+        private static String change(JsonNode row) {
+            String kind = Json.text(row, "opType").strip();
+            String release = Json.text(row, "grayName");
+            return release.isEmpty()
+                    ? CHANGES.getOrDefault(kind, "")
+                    : "gray " + release + " " + GRAY_CHANGES.getOrDefault(kind, "");
+        }
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -171,10 +208,7 @@ public abstract class EntryCommand extends ConfigCommand {
                     new Table()
                             .column("VERSION", "/id")
                             .timeColumn("TIME", "/modifyTime")
-                            .column(
-                                    "CHANGE",
-                                    row -> CHANGES.getOrDefault(
-                                            Json.text(row, "opType").strip(), ""))
+                            .column("CHANGE", History::change)
                             .column("USER", "/srcUser")
                             .column("ADDRESS", "/srcIp")
                             .column(
@@ -207,7 +241,7 @@ public abstract class EntryCommand extends ConfigCommand {
             Entry before = store.read(key);
             JsonNode past = store.server()
                     .call(EntryStore.about("GET", "v3/admin/cs/history", key).with("nid", version));
-            return report(terminal, key, store.rollBack(key, before, new Entry(past)), "rolled back");
+            return reportEdit(terminal, store, key, store.rollBack(key, before, new Entry(past)), "rolled back");
         }
     }
 }

@@ -5,12 +5,14 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -20,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Reads entries consistently, and writes them by compare-and-set, also across the loss of a member. Thread-safe.
+ * Reads entries and gray releases consistently, and writes them by compare-and-set, also across the loss of a member. Thread-safe.
  *
  * @param message kept with each version; may be empty
  */
 record EntryStore(RemoteServer server, String message) {
 
     static final String PATH = "v3/admin/cs/config";
+
+    private static final String GRAY = PATH + "/gray";
 
     /** As the condition of a publication, only an absent entry passes it. */
     private static final String NO_MD5 = "0".repeat(32);
@@ -36,7 +40,7 @@ record EntryStore(RemoteServer server, String message) {
 
     private static final Duration PAUSE = Duration.ofMillis(300);
 
-    private interface Read<T> {
+    interface Read<T> {
         T get() throws RemoteException, InterruptedException;
     }
 
@@ -93,25 +97,82 @@ record EntryStore(RemoteServer server, String message) {
         Call call = about("POST", PATH, draft.key())
                 .with(draft.params(before))
                 .with("casMd5", before == null ? NO_MD5 : before.md5());
-        return write(draft.key(), before, call, draft::matches);
+        return write(draft.key(), "", before, call, draft::matches);
     }
 
     boolean delete(ConfigKey key, Entry before) throws IOException, InterruptedException {
-        return write(key, before, about("DELETE", PATH, key).with("casMd5", before.md5()), Objects::isNull);
+        return write(key, "", before, about("DELETE", PATH, key).with("casMd5", before.md5()), Objects::isNull);
     }
 
     boolean rollBack(ConfigKey key, @Nullable Entry before, Entry version) throws IOException, InterruptedException {
         Call call = about("POST", "v3/admin/cs/history/rollback", key)
                 .with("nid", version.field("id"))
                 .with("casMd5", before == null ? "" : before.md5());
-        return write(key, before, call, now -> now != null && now.md5().equals(version.md5()));
+        return write(key, "", before, call, now -> now != null && now.md5().equals(version.md5()));
+    }
+
+    /** Returns the gray releases of a namespace, without their texts. */
+    List<Entry> releases(String namespace) throws RemoteException, InterruptedException {
+        return server.list(
+                Call.get(GRAY + "/list").with("namespaceId", namespace),
+                Entry::new,
+                row -> List.of(row.name(), row.field("grayName")));
+    }
+
+    List<Entry> releases(ConfigKey key) throws RemoteException, InterruptedException {
+        return server.call(about("GET", GRAY, key))
+                .valueStream()
+                .map(Entry::new)
+                .toList();
+    }
+
+    /** Returns a gray release, or null. */
+    @Nullable
+    Entry read(ConfigKey key, String release) throws RemoteException, InterruptedException {
+        Call call = about("GET", GRAY, key).with("grayName", release).with("consistent", true);
+        JsonNode row = retrying(() -> server.call(call)).path(0);
+        return row.isObject() ? new Entry(row) : null;
+    }
+
+    static Map<String, String> params(GrayRule rule) {
+        return Map.of("grayName", rule.name(), rule.kind().parameter(), rule.expression());
+    }
+
+    /** {@code text} is the parameters of a publication, or empty if the text stays. */
+    boolean putRelease(
+            ConfigKey key, GrayRule rule, Map<String, String> text, @Nullable Entry before, Predicate<Entry> hasText)
+            throws IOException, InterruptedException {
+        Predicate<@Nullable Entry> wanted = now -> now != null && now.rule().equals(rule) && hasText.test(now);
+        Call call = about("PUT", GRAY, key)
+                .with(params(rule))
+                .with(text)
+                .with("casMd5", before == null ? NO_MD5 : before.md5());
+        return !wanted.test(before) && write(key, rule.name(), before, call, wanted);
+    }
+
+    boolean stop(ConfigKey key, Entry release) throws IOException, InterruptedException {
+        String name = release.field("grayName");
+        Call call = about("DELETE", GRAY, key).with("grayName", name).with("casMd5", release.md5());
+        return write(key, name, release, call, Objects::isNull);
+    }
+
+    /** With the MD5 of the release, the server lets a repetition succeed too. */
+    void promote(ConfigKey key, Entry release, @Nullable Entry plain) throws RemoteException, InterruptedException {
+        Call call = explained(about("POST", GRAY + "/promote", key))
+                .with("grayName", release.field("grayName"))
+                .with("grayMd5", release.md5())
+                .with("casMd5", plain == null ? "" : plain.md5());
+        var unused = retrying(() -> server.call(call));
     }
 
     /**
      * After a failure, a read tells what has happened. The write is sent again only if the entry is untouched; should
      * the first copy still arrive, the condition lets only one of them through.
+     *
+     * @param release the name of the gray release that is written; empty for the plain text
      */
-    private boolean write(ConfigKey key, @Nullable Entry before, Call call, Predicate<@Nullable Entry> wanted)
+    private boolean write(
+            ConfigKey key, String release, @Nullable Entry before, Call call, Predicate<@Nullable Entry> wanted)
             throws IOException, InterruptedException {
         boolean inDoubt = false;
         for (int attempt = 1; ; attempt++) {
@@ -129,7 +190,7 @@ record EntryStore(RemoteServer server, String message) {
             }
             Entry now;
             try {
-                now = read(key);
+                now = release.isEmpty() ? read(key) : read(key, release);
             } catch (RemoteException e) {
                 throw stopped(e, inDoubt);
             }

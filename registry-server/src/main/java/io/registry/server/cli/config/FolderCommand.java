@@ -37,7 +37,19 @@ public abstract class FolderCommand extends ConfigCommand {
     final Plan plan(Terminal terminal, EntryStore store) throws IOException, InterruptedException {
         Folder folder = Folder.read(directory, namespace.get(terminal));
         folder.skipped.forEach(name -> terminal.note("skipped " + name));
-        return Plan.of(terminal, folder, store, namespace.get(terminal), prune, !syntax.off);
+        String within = namespace.get(terminal);
+        Plan plan = Plan.of(terminal, folder, store, within, prune, !syntax.off);
+        if (!plan.steps().isEmpty()) {
+            GrayWarnings warnings = GrayWarnings.of(terminal, () -> store.releases(within));
+            for (Plan.Step step : plan.steps()) {
+                if (step.after() == null) {
+                    warnings.stopped(step.key());
+                } else if (step.before() == null || !step.after().hasTextOf(step.before())) {
+                    warnings.unreached(step.key());
+                }
+            }
+        }
+        return plan;
     }
 
     @Command(

@@ -1,0 +1,298 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.config.GrayRules;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.query.Paging;
+import io.registry.server.remote.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** The commands about the gray releases of an entry. */
+public abstract class GrayCommand extends EntryCommand {
+
+    private static final String NONE = "Exits with 1 if there is no such release.";
+
+    private static final String NAME = "The name of the release, such as canary.";
+
+    static final class Rule {
+        @Option(names = "--addresses", paramLabel = "IP,...", description = "Chooses these addresses and networks.")
+        private String addresses = "";
+
+        @Option(names = "--labels", paramLabel = "KEY=A,B", description = "Chooses by labels; && joins conditions.")
+        private String labels = "";
+
+        @Option(names = "--percent", paramLabel = "1-100", description = "Chooses this share of the addresses.")
+        private String percent = "";
+
+        @Option(names = "--dry-run", description = "Lists the listeners that would get it, and changes nothing.")
+        boolean dryRun;
+
+        /** Without an option, the rule of the present release stays. */
+        GrayRule get(String name, @Nullable Entry present) throws UsageError {
+            Map<GrayRule.Kind, String> given = new HashMap<>(Map.of(
+                    GrayRule.Kind.ADDRESSES, addresses, GrayRule.Kind.LABELS, labels, GrayRule.Kind.PERCENT, percent));
+            given.values().removeIf(String::isEmpty);
+            if (given.isEmpty() && present != null) {
+                return present.rule();
+            }
+            if (given.size() != 1) {
+                throw new UsageError("--addresses, --labels or --percent: "
+                        + (given.isEmpty() ? "missing" : "several are given") + " (expected: one of them)");
+            }
+            Map.Entry<GrayRule.Kind, String> only = given.entrySet().iterator().next();
+            return GrayRules.of(name, only.getKey(), only.getValue());
+        }
+    }
+
+    final int report(Terminal terminal, ConfigKey key, String release, boolean written, String what) {
+        String result = written ? what : "unchanged";
+        format.print(
+                terminal,
+                json(key, result).put("grayName", release),
+                result + " " + release + " of " + Entry.name(key));
+        return 0;
+    }
+
+    private static int absent(Terminal terminal, ConfigKey key, String release) {
+        terminal.note(Entry.name(key) + ": no gray release " + release + " in the namespace " + key.namespace());
+        return 1;
+    }
+
+    /** Lists all listeners, or with a rule those that it would reach. */
+    final int listeners(Terminal terminal, EntryStore store, ConfigKey key, @Nullable GrayRule planned)
+            throws IOException, InterruptedException {
+        JsonNode answer = store.server()
+                .envelope(EntryStore.about("GET", EntryStore.PATH + "/listeners", key)
+                        .with(planned == null ? Map.of() : EntryStore.params(planned))
+                        .with("claims", true)
+                        .with("pageSize", Paging.SIZE_MAX));
+        List<JsonNode> rows =
+                answer.at("/data/listeners/pageItems").valueStream().toList();
+        Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", "/application");
+        if (planned == null) {
+            table.column("RELEASE", "/grayName")
+                    .column("STATE", row -> row.path("current").asBoolean(false) ? "current" : "behind");
+        }
+        format.print(terminal, rows, table.column("LABELS", GrayCommand::labels));
+        int total = answer.at("/data/listeners/totalCount").asInt(0);
+        if (planned != null) {
+            int all = answer.at("/data/shares")
+                    .valueStream()
+                    .mapToInt(share -> share.path("total").asInt(0))
+                    .sum();
+            terminal.note(total + " of " + all + " listeners would get it; nothing was changed");
+        }
+        if (total > rows.size()) {
+            terminal.note("only " + rows.size() + " of " + total + " are listed");
+        }
+        answer.path("unreachable")
+                .forEach(member -> terminal.note("the listeners of the member " + member.asString("")
+                        + " are missing, since it does not answer"));
+        return 0;
+    }
+
+    private static String labels(JsonNode listener) {
+        return Json.texts(listener.path("labels")).entrySet().stream()
+                .map(Object::toString)
+                .collect(Collectors.joining(","));
+    }
+
+    @Command(description = "Lists the gray releases of a namespace, or of an entry.")
+    public static final class ListAll extends ConfigCommand {
+
+        @Parameters(arity = "0..1", paramLabel = "ENTRY", description = "DATA-ID, or GROUP/DATA-ID.")
+        private String name = "";
+
+        @Mixin
+        Format format = new Format();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            String within = namespace.get(terminal);
+            EntryStore store = store(terminal, "");
+            List<Entry> releases = name.isEmpty() ? store.releases(within) : store.releases(parse(within, "", name));
+            format.print(
+                    terminal,
+                    releases.stream().map(Entry::json).toList(),
+                    new Table()
+                            .column("GROUP", "/groupName")
+                            .column("DATA ID", "/dataId")
+                            .column("NAME", "/grayName")
+                            .timeColumn("STARTED", "/createTime")
+                            .column("RULE", row -> {
+                                GrayRule rule = new Entry(row).rule();
+                                return rule.kind().parameter() + " " + rule.expression();
+                            }));
+            return 0;
+        }
+    }
+
+    @Command(description = {"Prints the text of a gray release.", NONE})
+    public static final class Text extends GrayCommand {
+
+        @Parameters(index = "1", paramLabel = "NAME", description = NAME)
+        private String release = "";
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            Entry present = store(terminal, "").read(key, release);
+            return present == null ? absent(terminal, key, release) : print(terminal, present);
+        }
+    }
+
+    @Command(description = "Lists the listeners of an entry, and which release is due to each.")
+    public static final class Listeners extends GrayCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            return listeners(terminal, store(terminal, ""), key(terminal), null);
+        }
+    }
+
+    @Command(
+            description = {
+                "Gives a text to the clients that a rule chooses.",
+                "For a release that exists, the rule may be left out."
+            })
+    public static final class Start extends GrayCommand {
+
+        @Parameters(index = "1", paramLabel = "NAME", description = NAME)
+        private String release = "";
+
+        @Parameters(index = "2", arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
+        private Path file = Path.of("-");
+
+        @Option(names = "--text", paramLabel = "TEXT", description = "The text, instead of a file.")
+        private String text = "";
+
+        @Mixin
+        Rule options = new Rule();
+
+        @Mixin
+        Message message = new Message();
+
+        @Mixin
+        SyntaxCheck syntax = new SyntaxCheck();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            EntryStore store = store(terminal, message.text);
+            Entry present = store.read(key, release);
+            GrayRule rule = options.get(release, present);
+            if (options.dryRun && text.isEmpty() && file.toString().equals("-")) {
+                return listeners(terminal, store, key, rule);
+            }
+            Draft draft = new Draft(key, content(terminal, file, text), Map.of());
+            Entry before = present == null ? store.read(key) : present;
+            draft.check(before, !syntax.off, terminal);
+            if (options.dryRun) {
+                return listeners(terminal, store, key, rule);
+            }
+            boolean written = store.putRelease(key, rule, draft.params(before), present, draft::matches);
+            return report(terminal, key, release, written, present == null ? "started" : "updated");
+        }
+    }
+
+    @Command(description = {"Gives a gray release another rule, wider or not. Its text stays.", NONE})
+    public static final class Widen extends GrayCommand {
+
+        @Parameters(index = "1", paramLabel = "NAME", description = NAME)
+        private String release = "";
+
+        @Mixin
+        Rule options = new Rule();
+
+        @Mixin
+        Message message = new Message();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            GrayRule rule = options.get(release, null);
+            EntryStore store = store(terminal, message.text);
+            Entry present = store.read(key, release);
+            if (present == null) {
+                return absent(terminal, key, release);
+            }
+            if (options.dryRun) {
+                return listeners(terminal, store, key, rule);
+            }
+            boolean written = store.putRelease(
+                    key, rule, Map.of(), present, now -> now.md5().equals(present.md5()));
+            return report(terminal, key, release, written, "updated");
+        }
+    }
+
+    @Command(description = {"Makes the text of a gray release the plain one, and ends the release.", NONE})
+    public static final class Promote extends GrayCommand {
+
+        @Parameters(index = "1", paramLabel = "NAME", description = NAME)
+        private String release = "";
+
+        @Option(names = "--cas", paramLabel = "MD5", description = "Only promotes the text that has this MD5.")
+        private String md5 = "";
+
+        @Mixin
+        Message message = new Message();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            EntryStore store = store(terminal, message.text);
+            Entry present = store.read(key, release);
+            if (present == null) {
+                return absent(terminal, key, release);
+            }
+            if (!md5.isEmpty() && !present.md5().equalsIgnoreCase(md5)) {
+                throw new CommandFailure("--cas: the release has the MD5 " + present.md5());
+            }
+            Entry plain = store.read(key);
+            store.promote(key, present, plain);
+            if (plain != null
+                    && !plain.md5().equals(present.md5())
+                    && plain.millis("modifyTime") > present.millis("createTime")) {
+                terminal.note(
+                        Entry.name(key) + ": the promotion has replaced an edit that was made after the release began");
+            }
+            GrayWarnings.of(terminal, store, key).unreached(key);
+            return report(terminal, key, release, true, "promoted");
+        }
+    }
+
+    @Command(description = {"Ends a gray release, so that its clients go back.", NONE})
+    public static final class Stop extends GrayCommand {
+
+        @Parameters(index = "1", paramLabel = "NAME", description = NAME)
+        private String release = "";
+
+        @Mixin
+        Message message = new Message();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            ConfigKey key = key(terminal);
+            EntryStore store = store(terminal, message.text);
+            Entry present = store.read(key, release);
+            return present == null
+                    ? absent(terminal, key, release)
+                    : report(terminal, key, release, store.stop(key, present), "stopped");
+        }
+    }
+}
