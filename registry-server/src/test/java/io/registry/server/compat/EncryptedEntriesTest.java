@@ -137,6 +137,36 @@ class EncryptedEntriesTest {
     }
 
     @Test
+    void aGrayReleaseHasItsOwnKeyAndKeepsItWhenItIsWidenedAndPromoted() {
+        String gray = ENTRY + "/gray";
+        publish(NAME, "old " + MARKER);
+        List<String> old = stored(NAME);
+
+        call("PUT", gray, NAME, "grayName", "x", "addresses", "127.0.0.0/8", "content", PLAIN);
+        List<String> released = stored(NAME);
+        call("PUT", gray, NAME, "grayName", "x", "percent", 100);
+        call("PUT", gray, NAME, "grayName", "x", "content", PLAIN);
+
+        assertThat(released.get(0)).matches("[0-9a-f]{64}");
+        assertThat(released).doesNotContainAnyElementsOf(old).isEqualTo(stored(NAME));
+        assertThat(List.of(
+                        text(NAME),
+                        call("GET", gray, NAME).at("/0/content").asString(),
+                        call("GET", HISTORY + "/detail", NAME, "nid", newest())
+                                .path("updatedContent")
+                                .asString()))
+                .containsOnly(PLAIN);
+        assertThat(send("PUT", gray, NAME, "grayName", "x", "content", MARKER.repeat(64))
+                        .body())
+                .contains("content: 1056 bytes once encrypted");
+
+        call("POST", gray + "/promote", NAME, "grayName", "x", "grayMd5", ConfigOperator.md5(released.get(0)));
+
+        assertThat(stored(NAME)).isEqualTo(released);
+        assertThat(call("GET", ENTRY, NAME).path("content").asString()).isEqualTo(PLAIN);
+    }
+
+    @Test
     void anOldKeyADamagedKeyAndATextThatGrowsTooLargeAreRejected() {
         publish(NAME, "x".repeat(511));
         List<String> before = stored(NAME);

@@ -2,6 +2,7 @@ package io.registry.server.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.TestServer;
@@ -58,6 +59,35 @@ class WellFormedTextsTest {
             assertThat(post(server, "/v3/admin/cs/config/import", archive.toByteArray()))
                     .contains("G/b.json: " + REFUSAL);
             assertThat(client.query("a").text("content")).isEqualTo("[]");
+            grayReleasesAreCheckedByTheTypeOfTheirEntry(server, client);
         }
+    }
+
+    private static void grayReleasesAreCheckedByTheTypeOfTheirEntry(TestServer server, ConfigClient client) {
+        AdminHttp http = new AdminHttp(server);
+        String gray = "/v3/admin/cs/config/gray";
+        String release = "groupName=G&grayName=x&dataId=";
+        assertThat(client.ask("ConfigPublishRequest", "a", "content", "[", "additionMap", Map.of("tag", "blue"))
+                        .text("message"))
+                .contains(REFUSAL);
+        assertThat(http.form("PUT", gray, release + "a&percent=100&content=%5B").body())
+                .contains(REFUSAL);
+
+        client.publish("retyped", "[]");
+        assertThat(http.form("PUT", gray, release + "retyped&percent=100&content=%5B")
+                        .statusCode())
+                .isEqualTo(200);
+        client.publish("retyped", "[]", "additionMap", Map.of("type", "json"));
+        HttpResponse<String> promotion = http.post(gray + "/promote", release + "retyped");
+
+        assertThat(promotion.statusCode() + " " + promotion.body())
+                .startsWith("400 ")
+                .contains(REFUSAL);
+        assertThat(http.send("GET", "/v3/admin/cs/config?groupName=G&dataId=retyped"))
+                .contains("\"content\":\"[]\"");
+        assertThat(http.form("PUT", gray, release + "retyped&content=%5B1%5D").statusCode())
+                .isEqualTo(200);
+        assertThat(http.post(gray + "/promote", release + "retyped").statusCode())
+                .isEqualTo(200);
     }
 }

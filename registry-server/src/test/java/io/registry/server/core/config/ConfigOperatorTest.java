@@ -15,6 +15,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -221,6 +222,33 @@ class ConfigOperatorTest {
         await(mixed.remove(ALICE, KEY, entry().md5(), ""));
 
         assertThat(history.versions(KEY)).hasSize(5);
+    }
+
+    @Test
+    void grayReleasesCountAsEntriesButAFullStoreStillChangesAndPromotesThem() {
+        GrayOperator gray = configuration.gray();
+        await(configuration.publish(ALICE, KEY, text("plain"), ""));
+        for (int i = 1; i < 10; i++) {
+            await(gray.publish(ALICE, KEY, percent("r" + i), text("gray"), ""));
+        }
+        ConfigKey other = new ConfigKey("", "G", "b");
+        String full = "configuration entries: 10 and 1 more (expected: at most 10)";
+
+        assertThatThrownBy(() -> await(gray.publish(ALICE, KEY, percent("more"), text("x"), "")))
+                .hasMessage(full);
+        assertThatThrownBy(() -> await(configuration.publish(ALICE, other, text("x"), "")))
+                .hasMessage(full);
+        assertThatThrownBy(() -> await(gray.publish(ALICE, KEY, percent("r1"), text("x".repeat((2 << 20) + 1)), "")))
+                .hasMessageContainingAll("content: ", "at most " + (2 << 20));
+
+        await(gray.publish(ALICE, KEY, percent("r1"), text("changed"), ""));
+        await(gray.promote(ALICE, KEY, "r1", "", null, ""));
+        await(configuration.publish(ALICE, other, text("x"), ""));
+        assertThat(entry().text()).isEqualTo("changed");
+    }
+
+    private static GrayRule percent(String name) {
+        return GrayRules.of(name, GrayRule.Kind.PERCENT, "5");
     }
 
     private ConfigOperator operator(PersistentLog through) {

@@ -42,8 +42,13 @@ class MetricsTest {
             http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1");
             assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 1.0");
 
+            http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=2", "tag", "blue");
+            assertThat(http.send("GET", "/actuator/prometheus").lines())
+                    .contains("registry_configuration_entries 1.0", "registry_config_gray_releases 1.0");
+
             http.send("DELETE", "/v1/cs/configs", "group", "G", "dataId", "orders");
-            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 0.0");
+            assertThat(http.send("GET", "/actuator/prometheus").lines())
+                    .contains("registry_configuration_entries 0.0", "registry_config_gray_releases 0.0");
 
             http.send("PUT", "/v3/admin/ns/drain", "ip", "127.0.0.7");
             assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 1.0");
