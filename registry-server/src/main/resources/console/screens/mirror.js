@@ -53,17 +53,20 @@ function lead(report) {
 }
 
 /** @param {Report} report */
-function content({move, switchOff, links, comparison}) {
+function content({move, switchOff, settings, links, comparison}) {
   if (!comparison) return notice('plain', term('obstacle', move.reasons[0]?.reason));
   const {comparedMillis, error} = comparison;
   const cause = error ?? links.find(link => link.error)?.error;
   const age = error && comparedMillis ? t('comparedAt', time(comparedMillis)) : '';
+  const trouble = cause ? notice('warn', html`<span lang="en">${cause}</span><span>${age}</span>`) : nothing;
+  const connections = card(t('connections'), linkTable(links));
+  if (settings?.permanent) return [trouble, connections, comparedMillis ? services(comparison) : nothing];
   return [
     html`<div class="verdicts" role="status">${moving(move, comparison)}${switchingOff(switchOff, comparison)}</div>`,
-    cause ? notice('warn', html`<span lang="en">${cause}</span><span>${age}</span>`) : nothing,
+    trouble,
     comparedMillis ? [progress(comparison), services(comparison)] : nothing,
     comparison.consumersThere ? consumers(comparison) : nothing,
-    card(t('connections'), linkTable(links)),
+    connections,
   ];
 }
 

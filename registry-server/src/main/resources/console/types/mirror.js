@@ -16,7 +16,7 @@
  *   sides: {here: number, both: number, there: number}, consumersThere: number,
  *   consumers: {application: string, ip: string}[], services: Page<Compared>}} Comparison
  * @typedef {{move: Verdict, switchOff: Verdict, links: MemberLink[], comparison?: Comparison,
- *   settings?: {servers: string[], direction: string, namespaces: string[]}}} Report
+ *   settings?: {servers: string[], direction: string, namespaces: string[], permanent?: boolean}}} Report
  * @typedef {{'admin/core/mirror': Report}} Responses
  */
 

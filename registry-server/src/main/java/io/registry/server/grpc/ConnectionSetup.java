@@ -10,6 +10,7 @@ import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.ServerPush;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.push.MessageLimit;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -87,6 +88,7 @@ final class ConnectionSetup {
             return;
         }
         Map<String, Boolean> announced = setup.abilityTable();
+        ConnectionDetails details = details(connection, message, setup);
         GrpcPusher pusher = new GrpcPusher(
                 stream,
                 compression,
@@ -94,8 +96,9 @@ final class ConnectionSetup {
                 counters.pushes,
                 limit,
                 can(announced, ServerPush.NotifyChange.ABILITY),
-                can(announced, ServerPush.ListWithheld.ABILITY));
-        String refusal = manager.join(connection, stream, details(connection, message, setup), pusher);
+                can(announced, ServerPush.ListWithheld.ABILITY),
+                !details.appName().equals(MirrorIds.APPLICATION));
+        String refusal = manager.join(connection, stream, details, pusher);
         if (refusal != null) {
             reject(connection, stream, Status.RESOURCE_EXHAUSTED.withDescription(refusal));
             return;

@@ -26,12 +26,14 @@ final class GrpcPusher implements Pusher {
     private final MessageLimit limit;
     private final boolean changes;
     private final boolean notices;
+    private final boolean consumer;
 
     /**
      * Creates the pusher.
      *
      * @param changes whether the client understands deltas
      * @param notices whether the client understands the notice of a withheld list
+     * @param consumer see {@link #isConsumer}
      */
     GrpcPusher(
             StreamWriter stream,
@@ -40,7 +42,8 @@ final class GrpcPusher implements Pusher {
             LongAdder sent,
             MessageLimit limit,
             boolean changes,
-            boolean notices) {
+            boolean notices,
+            boolean consumer) {
         this.stream = stream;
         this.compression = compression;
         this.pushes = pushes;
@@ -48,6 +51,7 @@ final class GrpcPusher implements Pusher {
         this.limit = limit;
         this.changes = changes;
         this.notices = notices;
+        this.consumer = consumer;
     }
 
     @Override
@@ -66,6 +70,11 @@ final class GrpcPusher implements Pusher {
     @Override
     public boolean takesChanges() {
         return changes;
+    }
+
+    @Override
+    public boolean isConsumer() {
+        return consumer;
     }
 
     @Override

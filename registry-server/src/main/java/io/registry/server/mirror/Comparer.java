@@ -188,6 +188,11 @@ final class Comparer {
     /** Compares the entries, and returns the remarks on them and on the services by namespace. */
     private Map<String, Remarks> withEntries(Set<String> namespaces) throws InterruptedException {
         Map<String, Remarks> all = new TreeMap<>();
+        if (config.permanent()) {
+            // Remarks serve only the verdicts on a move.
+            namespaces.forEach(namespace -> all.put(namespace, new Remarks()));
+            return all;
+        }
         BiConsumer<String, Remarks> add = (namespace, more) ->
                 all.computeIfAbsent(namespace, any -> new Remarks()).addAll(more);
         entries.round(namespaces, ROUND_MAX).forEach(add);

@@ -21,7 +21,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the instances of one service on both sides. A direction that is switched off is not compared. */
+/**
+ * Compares the instances of one service on both sides. A direction that is switched off lacks no copies. A permanent mirror
+ * also leaves the copies of that direction to the other side's mirror, and persistent instances to the side that has them.
+ */
 final class Differences {
 
     /** The instances of one side. The other side may list an address as both an original and a copy. */
@@ -55,10 +58,21 @@ final class Differences {
         this.config = config;
         this.view = view;
         this.stored = stored;
-        this.here = Side.of(view.instances());
-        this.there = Side.of(there);
+        this.here = side(view.instances(), config.imports());
+        this.there = side(there, config.exports());
         this.consumedThere = consumedThere;
         this.refusals = refusals;
+    }
+
+    private Side side(List<Instance> instances, boolean receives) {
+        Side side = Side.of(instances);
+        if (config.permanent()) {
+            side.originals.values().removeIf(each -> !each.ephemeral());
+            if (!receives) {
+                side.copies.clear();
+            }
+        }
+        return side;
     }
 
     /** Returns at most one for each instance, in the order of their keys. {@code refusals} are those of this service. */
@@ -172,7 +186,7 @@ final class Differences {
         if (!original.enabled()) {
             if (copy != null) {
                 add(key, State.DIFFERING, Reason.LEFT_HERE);
-            } else if (expected.enabled()) {
+            } else if (expected.enabled() && !config.permanent()) {
                 add(key, State.CHANGED_THERE, Reason.ORIGINAL_DISABLED);
             }
         } else if (getsTraffic(original) && !getsTraffic(expected)) {

@@ -1,6 +1,5 @@
 package io.registry.server.mirror;
 
-import com.alibaba.nacos.api.config.listener.Listener;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -33,6 +32,7 @@ import io.registry.proto.payload.ServerPush;
 import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.proto.payload.WireService;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.service.Viewer;
 import java.time.Duration;
 import java.util.Collections;
@@ -100,7 +100,7 @@ final class GrpcRemote implements Remote {
                 ConnectionSetupRequest.LABEL_MODULE,
                 ConnectionSetupRequest.MODULE_NAMING,
                 ConnectionSetupRequest.LABEL_APP,
-                MirrorConfig.APPLICATION,
+                MirrorIds.APPLICATION,
                 "zone",
                 Viewer.WHOLE_ZONE,
                 ClientMessageLimit.LABEL,

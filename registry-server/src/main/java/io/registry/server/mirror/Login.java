@@ -9,6 +9,7 @@ import io.registry.client.runtime.Network;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.client.MirrorIds;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.HashSet;
@@ -42,7 +43,7 @@ final class Login {
                 config.contextPath(),
                 config.username(),
                 config.password(),
-                MirrorConfig.APPLICATION);
+                MirrorIds.APPLICATION);
         Runnable resume = () -> List.copyOf(senders).forEach(SingleRequests::resume);
         tokens.onLogin(resume, resume);
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param servers at least one; either all use TLS or none
  * @param username empty for no login
  * @param namespaces empty for all
+ * @param permanent whether both sides stay, so that only what the mirror copies must be equal
  * @param hold how long imports stay without a connection
  * @param settle how long the lists of a new connection may be incomplete
  * @param compareInterval the pause between two comparisons of both sides, for the report
@@ -25,15 +26,13 @@ public record MirrorConfig(
         String password,
         List<String> namespaces,
         Direction direction,
+        boolean permanent,
         Duration hold,
         Duration settle,
         Duration compareInterval,
         String contextPath,
         int grpcPortOffset,
         @Nullable Path trustCertificate) {
-
-    /** The application name of the mirror's connections. */
-    public static final String APPLICATION = "registry-mirror";
 
     /** Which way instances are copied, seen from this cluster. */
     public enum Direction {

@@ -65,7 +65,8 @@ final class MirrorWatch {
         settings = new ReportRoutes.Settings(
                 config.servers().stream().map(ServerAddress::toString).toList(),
                 config.direction().name().toLowerCase(Locale.ROOT),
-                config.namespaces());
+                config.namespaces(),
+                config.permanent() ? true : null);
         members.handleAsync(CANDIDATE, any -> CompletableFuture.completedFuture(new Candidate(discovery.isReady())));
     }
 

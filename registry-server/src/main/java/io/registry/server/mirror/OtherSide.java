@@ -150,7 +150,7 @@ final class OtherSide {
         return new Service(
                 byNode,
                 subscribers.stream()
-                        .filter(each -> !each.application().equals(MirrorConfig.APPLICATION))
+                        .filter(each -> !each.application().equals(MirrorIds.APPLICATION))
                         .toList());
     }
 

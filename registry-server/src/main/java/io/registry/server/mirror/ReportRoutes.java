@@ -28,8 +28,15 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v3/admin/core/mirror}: the members' connections, the latest comparison and the verdicts. It never calls the other side. */
 final class ReportRoutes {
 
-    /** @param namespaces empty for all */
-    record Settings(List<String> servers, String direction, List<String> namespaces) {}
+    /**
+     * @param namespaces empty for all
+     * @param permanent true or null
+     */
+    record Settings(
+            List<String> servers,
+            String direction,
+            List<String> namespaces,
+            @Nullable Boolean permanent) {}
 
     /**
      * What a member with a mirror contributes. Only the one that compares has findings.
@@ -138,6 +145,14 @@ final class ReportRoutes {
         Findings findings =
                 Objects.requireNonNullElseGet(chosen.findings(), () -> Findings.of(Comparer.Comparison.NONE, query));
         List<MemberLink> links = parts.stream().map(Part::link).toList();
+        // The caller may lack the right to learn of other namespaces.
+        Settings shown = query.namespace() == null
+                ? settings
+                : new Settings(
+                        settings.servers(), settings.direction(), List.of(query.namespace()), settings.permanent());
+        if (settings.permanent() != null) {
+            return new Report(Verdict.PERMANENT, Verdict.PERMANENT, shown, links, findings);
+        }
         Remarks ofOlder = Remarks.standing().add(Remark.OLDER_MEMBER);
         Verdict move = Verdict.onMoving(
                 settings.direction(), links, findings, Objects.requireNonNullElseGet(chosen.move(), ofOlder::onMove));
@@ -149,10 +164,7 @@ final class ReportRoutes {
         return new Report(
                 namesEntries ? move : move.withoutNamesOfEntries(),
                 namesEntries ? switchOff : switchOff.withoutNamesOfEntries(),
-                // The caller may lack the right to learn of other namespaces.
-                query.namespace() == null
-                        ? settings
-                        : new Settings(settings.servers(), settings.direction(), List.of(query.namespace())),
+                shown,
                 links,
                 findings);
     }

@@ -22,6 +22,9 @@ record Verdict(
 
     static final Verdict NOT_MIRRORED = unsafe("not-mirrored", "The namespace is not in registry.mirror.namespaces.");
 
+    static final Verdict PERMANENT =
+            unsafe("permanent", "Both sides stay, as registry.mirror.permanent says, so no move is judged.");
+
     static final Verdict NO_NAMESPACE =
             unsafe("no-namespace", "No namespace with this id is listed there or used here.");
 

@@ -29,13 +29,16 @@ final class MirrorSettings {
                 .map(each -> server(settings, each))
                 .distinct()
                 .toList();
-        String direction = settings.choice("registry.mirror.direction", "both", List.of("both", "import", "export"));
+        boolean permanent = settings.bool("registry.mirror.permanent", false);
+        String direction = settings.choice(
+                "registry.mirror.direction", permanent ? "import" : "both", List.of("both", "import", "export"));
         MirrorConfig config = new MirrorConfig(
                 servers,
                 settings.userName(USERNAME),
                 settings.password(PASSWORD),
                 settings.list(NAMESPACES, List.of()).stream().distinct().toList(),
                 MirrorConfig.Direction.valueOf(direction.toUpperCase(Locale.ROOT)),
+                permanent,
                 settings.duration(
                         "registry.mirror.hold", Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofDays(7)),
                 settings.duration(

@@ -65,4 +65,17 @@ class MirrorScreenIT extends BrowserSuite {
         there.server().stop();
         tab.sees("Not safe to move").seesRow(here.server().address(), "Cut off");
     }
+
+    @Test
+    void permanentMirrorShowsLinksAndServicesButNoMove() throws IOException {
+        AdminApi there = AdminApi.of(closedAfterAll(TestServer.start()));
+        TestServer here = closedAfterAll(
+                TestServer.start(MirrorReportTest.beside(there.server(), "--registry.mirror.permanent=true")));
+        there.register("orders", "127.0.5.1", "");
+
+        try (Tab tab = chromium.open(here, "en", "mirror")) {
+            tab.seesRow("orders", "Equal").seesRow(here.address(), "Connected");
+            assertThat(tab.page().getByText("move")).hasCount(0);
+        }
+    }
 }

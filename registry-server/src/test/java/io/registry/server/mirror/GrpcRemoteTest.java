@@ -72,7 +72,18 @@ class GrpcRemoteTest {
 
     private static MirrorConfig config(List<ServerAddress> servers) {
         return new MirrorConfig(
-                servers, "", "", List.of(), MirrorConfig.Direction.BOTH, SOON, SOON, SOON, "/nacos", PORT_OFFSET, null);
+                servers,
+                "",
+                "",
+                List.of(),
+                MirrorConfig.Direction.BOTH,
+                false,
+                SOON,
+                SOON,
+                SOON,
+                "/nacos",
+                PORT_OFFSET,
+                null);
     }
 
     private final class Visits implements Remote.Listener {

@@ -267,6 +267,7 @@ class NamespaceMirrorTest {
                 "",
                 List.of(),
                 direction,
+                false,
                 Duration.ofMinutes(5),
                 SETTLE,
                 SETTLE,

@@ -9,6 +9,7 @@ import io.registry.client.RegistryClient;
 import io.registry.proto.codec.KnownHosts;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.ServerDecoder;
+import io.registry.server.console.AdminApi;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
@@ -121,6 +122,54 @@ class TwoServersTest {
 
             await(here, "public", service, "10.0.1.1", "copy of 10.0.2.1");
             await(there, "public", service, "10.0.2.1", "copy of 10.0.1.1");
+        }
+    }
+
+    @Test
+    void aSecondSiteCopiesWhatTheRuleHidesAndAppliesItsOwn() {
+        try (TestServer site = TestServer.start(
+                        "--registry.mirror.servers=" + there.address(),
+                        "--registry.mirror.username=nacos",
+                        "--registry.mirror.password=" + Administrator.PASSWORD,
+                        "--registry.mirror.permanent=true",
+                        "--registry.mirror.compare-interval=100ms");
+                NamingService ours = client(site, "sites");
+                NamingService theirs = client(there, "sites")) {
+            AdminApi east = AdminApi.of(site);
+            AdminApi west = AdminApi.of(there);
+            for (AdminApi each : List.of(east, west)) {
+                each.call("PUT", "admin/ns/zone?name=east&networks=127.0.0.0/16");
+                each.call("PUT", "admin/ns/zone?name=west&networks=127.2.0.0/16");
+                each.call(
+                        "PUT",
+                        "admin/ns/traffic?namespaceId=sites&nearby=true&minInstances=1&minPercent=0&warmUpSeconds=3600");
+            }
+            west.call(
+                    "POST", "admin/ns/instance?namespaceId=sites&serviceName=db&ip=127.2.0.9&port=80&ephemeral=false");
+            // With an instance of the mirror's zone there, the rule would hide the other from it.
+            theirs.batchRegisterInstance(
+                    service, GROUP, List.of(Instance.of("127.0.0.2", 80), Instance.of("127.2.0.1", 80)));
+            ours.registerInstance(service, "127.0.0.1", 80);
+
+            await(site, "sites", service, "127.0.0.1", "copy of 127.0.0.2");
+            String all = "admin/ns/instance/list?namespaceId=sites&serviceName=" + service;
+            assertThat(east.get(all).findValuesAsString("weight")).containsExactly("1.0", "1.0", "1.0");
+            assertThat(west.get(all).findValuesAsString("ip")).containsExactlyInAnyOrder("127.0.0.2", "127.2.0.1");
+
+            theirs.batchRegisterInstance(service, GROUP, List.of(Instance.of("127.2.0.1", 80)));
+            await(site, "sites", service, "127.0.0.1");
+            ours.deregisterInstance(service, "127.0.0.1", 80);
+            await(site, "sites", service, "copy of 127.2.0.1");
+
+            String report = "admin/core/mirror?namespaceId=sites";
+            Await.until(
+                    "only the ephemeral service is compared, and is equal",
+                    Duration.ofSeconds(60),
+                    () -> east.get(report)
+                            .at("/comparison/services")
+                            .findValuesAsString("state")
+                            .equals(List.of("equal")));
+            assertThat(east.get(report).findValuesAsString("reason")).containsExactly("permanent", "permanent");
         }
     }
 

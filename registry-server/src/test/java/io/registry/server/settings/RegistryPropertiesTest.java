@@ -121,6 +121,7 @@ class RegistryPropertiesTest {
         expected.put("registry.backup.interval", "1h");
         expected.put("registry.backup.keep", "24");
         expected.put("registry.mirror.servers", "");
+        expected.put("registry.mirror.permanent", "false");
         expected.put("registry.mirror.direction", "both");
         expected.put("registry.mirror.username", "");
         expected.put("registry.mirror.password", "");

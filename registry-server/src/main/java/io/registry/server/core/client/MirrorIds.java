@@ -14,6 +14,9 @@ import io.registry.distro.model.NodeId;
  */
 public final class MirrorIds {
 
+    /** The application name of a mirror's connections. */
+    public static final String APPLICATION = "registry-mirror";
+
     private static final String COPY = "mirror:";
     private static final String ADDRESS = "_mirror_";
 
@@ -31,10 +34,11 @@ public final class MirrorIds {
     /**
      * Returns the id of the record in which one run of a member keeps its imports.
      *
+     * @param number counts the records of this run, since the id of one that has ended is never used again
      * @param source letters and digits; equal on the members that import the same
      */
-    public static ClientId ofImports(NodeId member, long incarnation, String source) {
-        return new ClientId(member.value() + "." + incarnation + ADDRESS + source);
+    public static ClientId ofImports(NodeId member, long incarnation, long number, String source) {
+        return new ClientId(member.value() + "." + incarnation + "." + number + ADDRESS + source);
     }
 
     /** Returns whether a client id is that of a member's imports. */

@@ -44,8 +44,10 @@ public final class ImportOperator implements DistroListener<ServiceKey, ClientDa
     /** The live records of imports, of all members. */
     private final Set<ClientId> records = new LinkedHashSet<>();
 
-    /** This member's record for each source. On the loop. */
+    /** This member's record for each source of which it has copies. On the loop. */
     private final Map<String, ClientId> own = new HashMap<>();
+
+    private long begun;
 
     /**
      * The result of a write.
@@ -94,13 +96,25 @@ public final class ImportOperator implements DistroListener<ServiceKey, ClientDa
                         e.code() == ErrorCode.KIND_MISMATCH ? List.of() : alreadyPublished(client, service, valid);
                 ephemeral.publish(client, service, known);
                 return new Imported(known.size(), invalid, e);
+            } finally {
+                endIfEmpty(source, client);
             }
         });
     }
 
+    /** Namespaces come and go, and each is a source. */
+    private void endIfEmpty(String source, ClientId client) {
+        if (ephemeral.data(client).publications().isEmpty()) {
+            own.remove(source);
+            if (records.contains(client)) {
+                distro.withdraw(client);
+            }
+        }
+    }
+
     private ClientId id(String source) {
         DistroStatus status = distro.status();
-        return MirrorIds.ofImports(status.self(), status.incarnation(), source);
+        return MirrorIds.ofImports(status.self(), status.incarnation(), ++begun, source);
     }
 
     private List<InstanceBytes> alreadyPublished(ClientId client, ServiceKey service, List<InstanceBytes> instances) {

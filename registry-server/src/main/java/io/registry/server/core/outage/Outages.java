@@ -127,7 +127,7 @@ public final class Outages implements Consumer<RegistryEvent> {
     }
 
     private boolean isSubscribed(ServiceKey service) {
-        return pushes.slots(service) > 0;
+        return pushes.consumers(service) > 0;
     }
 
     private void subscribed(ServiceKey service) {
@@ -183,7 +183,7 @@ public final class Outages implements Consumer<RegistryEvent> {
         own.keySet().removeIf(service -> !isSubscribed(service));
         long begunBy = clock.wallMillis() - ROUND.toMillis();
         own.replaceAll((service, outage) -> outage.subscriptions() > 0 || outage.sinceMillis() <= begunBy
-                ? outage.with(pushes.slots(service))
+                ? outage.with(pushes.consumers(service))
                 : outage);
         publish();
         current.keySet().forEach(service -> noteIfEmpty(service, State.MISSED));

@@ -247,6 +247,8 @@ public final class PushService implements Consumer<RegistryEvent> {
         if (topic == null) {
             topic = new Topic(services.known(service), nanos.getAsLong());
             topics.put(topic.service, topic);
+        }
+        if (subscriber.pusher.isConsumer() && topic.consumers++ == 0) {
             firstSubscriber.accept(topic.service);
         }
         PushSlot slot = new PushSlot(subscriber, topic, selection);
@@ -372,10 +374,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         return slots;
     }
 
-    /** Returns how many subscriptions a service has. */
-    public int slots(ServiceKey service) {
+    /** Returns how many subscriptions a service has, without those of mirrors. */
+    public int consumers(ServiceKey service) {
         Topic topic = topics.get(service);
-        return topic == null ? 0 : topic.slots.size();
+        return topic == null ? 0 : topic.consumers;
     }
 
     /** Returns the zones that a service's subscribers are in, if it has a rule for them. */
@@ -391,7 +393,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         return zones;
     }
 
-    /** Sets who is told that a service is about to get its first subscriber. Call before the first turn. */
+    /** Sets who is told that a service is about to get its first subscriber that is no mirror. Call before the first turn. */
     public void onFirstSubscriber(Consumer<ServiceKey> listener) {
         firstSubscriber = listener;
     }
@@ -690,6 +692,7 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.forgetSent();
         if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
+            slot.topic.consumers -= slot.subscriber.pusher.isConsumer() ? 1 : 0;
             if (slot.topic.slots.isEmpty()) {
                 topics.remove(slot.topic.service);
                 slot.topic.deltas.clear();

@@ -42,4 +42,9 @@ public interface Pusher {
 
     /** Returns whether the subscriber understands {@link Push.Change}. */
     boolean takesChanges();
+
+    /** Returns false for a mirror, which subscribes to every service and calls none. */
+    default boolean isConsumer() {
+        return true;
+    }
 }

@@ -17,6 +17,9 @@ final class Topic {
     final Set<PushSlot> slots = new LinkedHashSet<>();
     final Deltas deltas = new Deltas();
 
+    /** How many of the slots are those of {@link Pusher#isConsumer consumers}. */
+    int consumers;
+
     /** The batch that collects the changes until it begins; null if there are none. */
     volatile @Nullable PushBatch pending;
 

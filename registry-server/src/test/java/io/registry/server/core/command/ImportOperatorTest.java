@@ -118,8 +118,19 @@ class ImportOperatorTest {
         cutOff(1);
 
         assertThat(operator(1).orphansOfMinority().toCompletableFuture().join())
-                .containsExactly(MirrorIds.ofImports(trio.node(2).id, 1, SOURCE));
+                .containsExactly(MirrorIds.ofImports(trio.node(2).id, 1, 1, SOURCE));
         assertThat(operator(2).orphansOfMinority().toCompletableFuture().join()).isEmpty();
+    }
+
+    @Test
+    void aSourceWithoutCopiesKeepsNoRecordAndCanHaveCopiesAgain() {
+        publish(1, SOURCE, copy(1));
+        publish(1, SOURCE);
+
+        assertThat(trio.node(2).distro.status().records()).isZero();
+
+        publish(1, SOURCE, copy(2));
+        assertThat(ports(2)).containsExactly(2);
     }
 
     private void cutOff(int member) {
