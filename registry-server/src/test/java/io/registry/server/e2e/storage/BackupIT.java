@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.FileSearch;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.DataInputStream;
@@ -33,6 +34,8 @@ class BackupIT {
 
     private static final int SERVICES = 50;
     private static final int INSTANCES = 20;
+    private static final String CONFIG = "/v3/admin/cs/config";
+    private static final String RELEASED = "?groupName=G&dataId=released";
     private static final String RESTORE = "/v3/admin/core/ops/restore";
 
     @TempDir
@@ -70,12 +73,30 @@ class BackupIT {
             assertThat(command("backup", "--server=" + fresh.address(), again.toString()).status)
                     .isZero();
             assertThat(state(again)).isEqualTo(state(file));
+            restartFromASnapshot(fresh);
+            assertSame(old, fresh);
 
             // What was there before stays where the name is taken.
             assertThat(command("backup", "--server=" + old.address(), file.toString()).status)
                     .isEqualTo(1);
             refusals(old, fresh, file);
         }
+    }
+
+    /** A purge replaces the log by a snapshot. */
+    private static void restartFromASnapshot(TestServer server) {
+        AdminHttp http = new AdminHttp(server);
+        String entry = "?groupName=G&dataId=purged";
+        http.send("POST", CONFIG + entry + "&content=only-in-the-log");
+        http.send("DELETE", CONFIG + entry);
+        http.send("DELETE", "/v3/admin/cs/history" + entry);
+        Await.until(
+                "the log is gone",
+                Duration.ofSeconds(30),
+                () -> FileSearch.holding("only-in-the-log", server.dataDirectory())
+                        .isEmpty());
+        server.kill();
+        server.restart();
     }
 
     /** The text takes two bytes in memory and three in the file, which comes to half of the heap. */
@@ -122,8 +143,9 @@ class BackupIT {
         assertThat(occupied.status).isEqualTo(1);
         assertThat(occupied.output)
                 .contains("status 409")
-                .contains("persistent state: 50 services, 3 namespaces, 1 switches, 0 configuration entries, not all"
-                        + " of them from this backup");
+                .contains(
+                        "persistent state: 50 services, 3 namespaces, 1 switches, 1 configuration entries, 2 gray releases,"
+                                + " not all of them from this backup");
         assertThat(command("restore", "--server=" + fresh.address(), bad.toString()).output)
                 .contains("restore failed: " + bad + ": damaged (expected: content that fits its checksum)");
         HttpResponse<String> call = post(fresh, damaged);
@@ -200,6 +222,9 @@ class BackupIT {
                 register(http, "s" + s, i);
             }
         }
+        http.send("POST", CONFIG + RELEASED + "&content=plain");
+        http.send("POST", CONFIG + RELEASED + "&content=tagged&tag=blue");
+        http.send("PUT", CONFIG + "/gray" + RELEASED + "&content=gray&grayName=near&addresses=127.0.0.0/8");
         http.send("POST", "/v1/console/namespaces", "customNamespaceId", "n1", "namespaceName", "one");
         http.send("POST", "/v1/console/namespaces", "customNamespaceId", "n2", "namespaceName", "größer");
         http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", "12000", "debug", "false");
@@ -255,6 +280,12 @@ class BackupIT {
         }
         assertThat(new AdminHttp(other).send("GET", "/v1/ns/service", "serviceName", "s1"))
                 .isEqualTo(new AdminHttp(one).send("GET", "/v1/ns/service", "serviceName", "s1"));
+        for (String path : List.of(CONFIG, CONFIG + "/gray", "/v3/admin/cs/history/list")) {
+            assertThat(new AdminHttp(other).send("GET", path + RELEASED))
+                    .isEqualTo(new AdminHttp(one).send("GET", path + RELEASED));
+        }
+        assertThat(new AdminHttp(other).send("GET", "/v1/cs/configs" + RELEASED))
+                .isEqualTo("gray");
         assertThat(hosts(other, "s3")).contains("by an operator");
         assertThat(new AdminHttp(other).send("GET", "/v1/ns/operator/switches"))
                 .contains("\"defaultPushCacheMillis\":12000");
