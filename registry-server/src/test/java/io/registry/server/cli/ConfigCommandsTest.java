@@ -182,7 +182,7 @@ class ConfigCommandsTest {
     @Test
     void aServerWithoutGrayReleasesCausesNoWarning() throws IOException {
         try (Stub old = new Stub(exchange -> {
-            if (exchange.getRequestURI().getPath().contains("/gray")) {
+            if (exchange.getRequestURI().getPath().matches(".*/(gray.*|check)")) {
                 RecordedNacos.send(exchange, 501, "not supported");
             } else {
                 Stub.forward(exchange, side, body -> body);
@@ -190,11 +190,11 @@ class ConfigCommandsTest {
         })) {
             Shell there = shell.with(ServerOptions.SERVER, old.address());
             file("G/a", "applied");
-            assertThat(List.of(
-                            there.run("config put G/a --text=put"),
-                            there.run("config apply", folder),
-                            there.run("config delete G/a")))
-                    .allSatisfy(ended -> assertThat(ended.is(0).err()).isEmpty());
+            assertThat(there.run("config put G/a --text=put").is(0).err()).isEmpty();
+            assertThat(there.run("config apply", folder).is(0).err())
+                    .isEqualTo("the server is too old to check the changes beforehand\n");
+            assertThat(there.ok("config get G/a")).isEqualTo("applied");
+            assertThat(there.run("config delete G/a").is(0).err()).isEmpty();
         }
     }
 
