@@ -10,7 +10,7 @@ import {link, redraw} from '../route.js';
 import {t} from '../text.js';
 import {failed, linkButton, loaded, notice} from '../ui.js';
 import {configPermission} from './editor.js';
-import {NAMES_SHOWN, cloneTargets, entryCount, nameKey} from './entries.js';
+import {NAMES_SHOWN, cloneTargets, entryCount, grayWarning, nameKey} from './entries.js';
 import {policyEffect, policyField, someNames, written} from './entries.js';
 
 const PATH = 'admin/cs/config';
@@ -78,8 +78,8 @@ export function exportEntries({filter, batches, total, names}) {
   });
 }
 
-/** @param {Found} found @param {() => void} done */
-export function deleteEntries({filter: {namespaceId}, batches, total, names}, done) {
+/** @param {Found} found @param {() => void} done @param {Name[]} [all] The names of all, if they are known. */
+export function deleteEntries({filter: {namespaceId}, batches, total, names}, done, all) {
   const atMillis = Date.now();
   propose({
     title: t('entries.delete'),
@@ -89,6 +89,7 @@ export function deleteEntries({filter: {namespaceId}, batches, total, names}, do
     effect: () => [
       html`<p>${t('entries.deleteEffect', entryCount(total), namespaceName(namespaceId))}</p>`,
       someNames(names, total),
+      grayWarning(t('gray.manyStopped'), namespaceId, all),
       html`<p>${t('entries.wayBack')}</p>`,
     ],
     calls: () =>
@@ -153,7 +154,7 @@ export function cloneEntries({filter: {namespaceId}, batches, total}) {
     ],
     effect: values =>
       values.target
-        ? loaded(previewOf(values), data => policyEffect(data, values.policy), t('clone.need'))
+        ? loaded(previewOf(values), data => policyEffect(data, values.target ?? '', values.policy), t('clone.need'))
         : t('clone.choose'),
     ready: values => written(previewOf(values).data, values.policy) > 0,
     calls: values => (values.target ? calls(values, 'clone', values.policy ?? 'SKIP') : []),

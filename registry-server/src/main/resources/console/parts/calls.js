@@ -3,7 +3,8 @@ import {t, term} from '../text.js';
 
 /** What a path is about, in every version of the API. The first match counts. @type {[RegExp, string][]} */
 const TOPICS = [
-  [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override)\b/, ''],
+  [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override|promote)\b/, ''],
+  [/\/config\/(gray|beta)\b/, 'gray'],
   [/\/auth\/token/, 'token'],
   [/\/auth\/account/, 'user'],
   [/\/role\/definition/, 'definition'],
@@ -42,9 +43,13 @@ const REQUESTS = {
   listener: 'POST.listener',
 };
 
-/** Returns an unknown call as it is. @param {string} call */
-export function callName(call) {
-  const [method = '', topic = ''] = (REQUESTS[call] ?? classify(call)).split('.');
+/** Nacos's calls for a beta or a tag are those for the entry. @type {Record<string, string>} */
+const GRAY = {'POST.config': 'PUT.gray', 'DELETE.config': 'DELETE.gray'};
+
+/** Returns an unknown call as it is. @param {string} call @param {boolean} [gray] Whether it has named a gray release. */
+export function callName(call, gray) {
+  const kind = REQUESTS[call] ?? classify(call);
+  const [method = '', topic = ''] = ((gray && GRAY[kind]) || kind).split('.');
   const [verb, noun] = [term('verb', method, ''), term('topic', topic, '')];
   return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
 }

@@ -15,7 +15,7 @@ import {dataKeyOf} from './editor.js';
 const drafts = new Set();
 
 /** @param {Key} key */
-const idOf = ({namespaceId, groupName, dataId}) => JSON.stringify([namespaceId, groupName, dataId]);
+const idOf = ({namespaceId, groupName, dataId, grayName}) => JSON.stringify([namespaceId, groupName, dataId, grayName]);
 
 /** @param {Partial<Values> | null} entry @returns {Values} */
 function valuesOf(entry) {

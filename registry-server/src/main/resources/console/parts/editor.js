@@ -1,13 +1,13 @@
 // What the screens about one configuration entry share. Writes are compare-and-set, so they never overwrite an unseen text.
 /** @import {Call, Params, Result} from '../types.js' */
-/** @import {Entry, Key} from '../types/entry.js' */
+/** @import {Entry, Key, Listener, Listeners} from '../types/entry.js' */
 import {get} from '../api.js';
-import {html} from '../lit.js';
+import {html, nothing} from '../lit.js';
 import {connection, once, repeatCalls, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
 import {chosenNamespace, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
-import {tabs} from '../ui.js';
+import {notice, tabs} from '../ui.js';
 
 const PATH = 'admin/cs/config';
 /** Matches no text, so the write succeeds only if the entry does not exist. */
@@ -65,9 +65,12 @@ const orAbsent = result => (result.failure?.status === 404 ? {data: null} : resu
 /** Returns null as the data of an absent entry. @param {Key} key */
 export const readEntry = async key => orAbsent(await get(PATH, entryKey(key)));
 
+/** The response also names the entry's gray releases. @param {Key} key */
+export const followListeners = key => watch('admin/cs/config/listeners', entryKey(key));
+
 /** Follows an entry and its listeners. The text may be too long for the stream, so it is fetched again after each write. @param {Key} key */
 export function followEntry(key) {
-  const listeners = watch('admin/cs/config/listeners', key);
+  const listeners = followListeners(key);
   const result = once(PATH, key, {version: listeners.data?.entryId});
   const entry = orAbsent(result);
   const streaming = listeners.data && !document.hidden && !connection.paused;
@@ -115,16 +118,42 @@ export function guard(key, seen) {
   return {seen: stateOf(seen), read};
 }
 
-/** Names those whom a write will reach. @param {Key} key */
-export function audience(key) {
-  const {data, failure, unreachable} = watch('admin/cs/config/listeners', entryKey(key));
+/** The listeners to which the text of a release is due, or without a name the plain one. @param {Listeners | undefined} data */
+export function shareOf(data, grayName = '') {
+  const all = data?.shares ?? [{grayName: '', total: data?.listeners.totalCount ?? 0, behind: data?.behind ?? 0}];
+  return all.find(share => share.grayName === grayName) ?? {total: 0, behind: 0};
+}
+
+/** Names the first of `total` listeners. @param {Listener[]} rows @param {number} total */
+export function named(rows, total) {
+  const shown = rows.slice(0, LISTENERS_NAMED);
+  return html`${shown.map(({application, ip, clientIp}) => html`<span class="tag">${application} ${clientIp ?? ip}</span>`)}
+  ${shown.length && total > shown.length ? t('andMore', total - shown.length) : ''}`;
+}
+
+/** Warns that a write of the plain text will not reach everybody. @param {Key} key @param {string} [ending] A release that it ends. */
+export function leftOut(key, ending) {
+  const {data} = followListeners(key);
+  const names = data?.releases?.map(release => release.grayName).filter(name => name !== ending) ?? [];
+  const total = names.reduce((sum, name) => sum + shareOf(data, name).total, 0);
+  return names.length ? notice('warn', t('gray.leavesOut', names.join(', '), total)) : nothing;
+}
+
+/** Names those whom a write of the plain text will reach. @param {Key} key @param {string} [ending] See `leftOut`. */
+export const audience = (key, ending) => [leftOut(key, ending), recipients(key, false)];
+
+/** @param {Key} key @param {boolean} all Also those in gray releases. */
+export function recipients(key, all) {
+  const {data, failure, unreachable} = followListeners(key);
   if (!data) return html`<p>${t(failure ? 'listenersUnknown' : 'loading')}</p>`;
   const {totalCount, pageItems} = data.listeners;
-  const named = pageItems.slice(0, LISTENERS_NAMED);
+  const total = all ? totalCount : shareOf(data).total;
   return html`<p>
-    ${totalCount ? t('listenersReached', totalCount) : t('noListeners')}
-    ${named.map(({application, ip}) => html`<span class="tag">${application} ${ip}</span>`)}
-    ${totalCount > named.length ? t('andMore', totalCount - named.length) : ''}
+    ${totalCount ? t('listenersReached', total) : t('noListeners')}
+    ${named(
+      pageItems.filter(row => all || !row.grayName),
+      total,
+    )}
     ${unreachable && t('unreachable', unreachable.join(', '))}
   </p>`;
 }

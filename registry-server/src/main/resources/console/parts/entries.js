@@ -4,13 +4,16 @@
 /** @import {Name, Preview} from '../types/entries.js' */
 /** @import {Field} from '../action.js' */
 import {html, nothing} from '../lit.js';
+import {watch} from '../live.js';
 import {namespaces} from '../namespaces.js';
 import {may} from '../rights.js';
 import {route} from '../route.js';
 import {count, t, term} from '../text.js';
+import {notice} from '../ui.js';
 
 export const PAGE_SIZE = 50;
 export const NAMES_SHOWN = 6;
+const RELEASES_MAX = 500;
 
 /** The namespaces whose entries the user may list. */
 export const listableNamespaces = () =>
@@ -27,6 +30,23 @@ export const entryCount = number => (number === 1 ? t('entries.one') : t('entrie
 
 /** @param {Name} name */
 export const nameKey = ({groupName, dataId}) => `${groupName}/${dataId}`;
+
+/** The first gray releases of a namespace. @param {string} namespaceId */
+export const releasesIn = namespaceId => watch('admin/cs/config/gray/list', {namespaceId, pageSize: RELEASES_MAX}).data;
+
+/**
+ * Warns if some of these entries have gray releases, or may have.
+ * @param {string} warning @param {string} namespaceId @param {Name[]} [names] Absent if they are not known.
+ */
+export function grayWarning(warning, namespaceId, names) {
+  const {pageItems = [], totalCount = 0} = releasesIn(namespaceId) ?? {};
+  const keys = new Set(pageItems.map(nameKey));
+  const found = names?.filter(name => keys.has(nameKey(name))) ?? [];
+  const unsure = totalCount > (names ? pageItems.length : 0);
+  return found.length || unsure
+    ? [notice('warn', warning), found.length ? someNames(found, found.length) : nothing]
+    : nothing;
+}
 
 /** Lets a long name wrap after its punctuation. @param {string} name */
 export const wrapping = name => (name.length < 30 ? name : name.split(/(?<=[.:_-])/).map(part => html`${part}<wbr />`));
@@ -84,8 +104,8 @@ export const policyField = when => ({
 export const written = (preview, policy) =>
   preview ? preview.added.length + (policy === 'OVERWRITE' ? preview.changed.length : 0) : 0;
 
-/** @param {Preview} preview @param {string} [policy] */
-export function policyEffect({added, changed, equal}, policy) {
+/** @param {Preview} preview @param {string} namespaceId @param {string} [policy] */
+export function policyEffect({added, changed, equal}, namespaceId, policy) {
   const replacing = policy === 'OVERWRITE';
   return [
     added.length ? html`<p>${t('policy.creates', entryCount(added.length))}</p>` : nothing,
@@ -94,5 +114,6 @@ export function policyEffect({added, changed, equal}, policy) {
           ${someNames(changed, changed.length)}`
       : nothing,
     equal.length ? html`<p>${t('policy.equal', entryCount(equal.length))}</p>` : nothing,
+    grayWarning(t('gray.manyLeftOut'), namespaceId, replacing ? [...added, ...changed] : added),
   ];
 }

@@ -89,9 +89,11 @@ function subject(event, members) {
 }
 
 /** @param {HistoryEvent} event */
-function cause({kind, cause = '', count, clientId = ''}) {
+function cause(event) {
+  const {kind, cause = '', count, clientId = ''} = event;
+  const {grayName, tag} = parse(event).values;
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
-  let text = kind === 'operated' ? callName(cause) : term('cause', cause);
+  let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : term('cause', cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
   // The id of a member's imports; that of an HTTP client has a #.
   if (/^[^#]+_mirror_\w+$/.test(clientId)) text = `${text} (${t('mirror')})`;
@@ -103,9 +105,12 @@ function details(event) {
   const {kind, detail = ''} = event;
   if (kind === 'refused') return html`<small title=${detail}>${callName(detail)}</small>`;
   const hidden = kind.startsWith('drain') ? ['id'] : IN_COLUMNS;
-  const shown = Object.entries(parse(event).values)
+  const {values} = parse(event);
+  /** @param {string} name */
+  const label = name => term(values.grayName ? 'rule' : 'param', name, term('param', name));
+  const shown = Object.entries(values)
     .filter(([name]) => !hidden.includes(name))
-    .map(([name, value = '']) => [term('param', name), spell(name, value)].filter(Boolean).join(': '));
+    .map(([name, value = '']) => [label(name), spell(name, value)].filter(Boolean).join(': '));
   return html`<small>${[...(UNCERTAIN.test(detail) ? [t('outcomeUnknown')] : []), ...shown].join(' · ')}</small>`;
 }
 

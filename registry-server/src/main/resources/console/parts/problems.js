@@ -60,11 +60,13 @@ function sentences({reason, subject, text, advice, values = {}}) {
 }
 
 /** @param {Problem} problem */
-function target({kind, subject}) {
+function target({kind, subject, values = {}}) {
   const [namespaceId, groupName, serviceName] = subject.split('@@');
   if (kind === 'subscriber-behind') return link('consumers', {behind: true, namespaceId: ''});
   if (kind.startsWith('mirror-'))
     return link('mirror', {namespaceId: serviceName ? namespaceId : '', search: serviceName});
+  if (kind === 'gray-release')
+    return link('entry', {namespaceId: values.namespaceId, groupName: values.groupName, dataId: values.dataId});
   if (kind === 'dns-clash') return link('services', {namespaceId: ''});
   if (kind === 'refused') return link('access');
   return serviceName ? link('service', {namespaceId, groupName, serviceName}) : link('cluster');

@@ -7,11 +7,27 @@ import {NAMESPACES, namespaceName} from '../namespaces.js';
 import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/batches.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {PAGE_SIZE, cloneTargets, entryCount, mayChange, wrapping} from '../parts/entries.js';
+import {PAGE_SIZE, cloneTargets, entryCount, mayChange, nameKey, releasesIn, wrapping} from '../parts/entries.js';
+import {ruleText} from '../parts/gray.js';
 import {may, mayOpen} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {count, t} from '../text.js';
-import {ago, button, card, choice, filter, filters, heading, icon, linkButton, loaded, pager, table} from '../ui.js';
+import {
+  ago,
+  badge,
+  button,
+  card,
+  choice,
+  filter,
+  filters,
+  heading,
+  icon,
+  linkButton,
+  loaded,
+  notice,
+  pager,
+  table,
+} from '../ui.js';
 
 const TYPES = ['yaml', 'properties', 'json', 'xml', 'toml', 'html', 'text'];
 
@@ -35,7 +51,9 @@ export function view() {
     ]),
     configurationTabs(),
     namespaceId === 'public' ? otherNamespaces(namespaceId) : nothing,
-    may('discover', 'configuration', {namespaceId}) ? list(namespaceId) : openByName(namespaceId),
+    may('discover', 'configuration', {namespaceId})
+      ? (route().params.gray ? releases : list)(namespaceId)
+      : openByName(namespaceId),
   ];
 }
 
@@ -62,6 +80,42 @@ function openByName(namespaceId) {
   ]);
 }
 
+/** A release without a plain text is in no list of entries. @param {string} namespaceId */
+function releases(namespaceId) {
+  const result = watch(
+    'admin/cs/config/gray/list',
+    {namespaceId, pageSize: PAGE_SIZE},
+    {pageNo: route().params.pageNo},
+  );
+  return card(
+    t('gray.releases'),
+    loaded(
+      result,
+      page => [
+        table(
+          page.pageItems,
+          [
+            {
+              title: t('dataId'),
+              cell: row =>
+                html`<a href=${link('entry', entryKey(row))}>${wrapping(row.dataId)}</a
+                  >${row.hasPlainText ? nothing : html`<small>${t('gray.onlyGray')}</small>`}`,
+            },
+            {title: t('group'), cell: row => row.groupName},
+            {title: t('gray.name'), cell: row => badge('info', row.grayName)},
+            {title: t('gray.rule'), cell: ruleText},
+            {title: t('gray.began'), cell: row => ago(row.createTime)},
+          ],
+          {key: row => `${nameKey(row)} ${row.grayName}`},
+        ),
+        pager(page),
+      ],
+      configPermission('discover', {namespaceId}),
+    ),
+    linkButton(t('import.showEntries'), link('configuration')),
+  );
+}
+
 /** @param {string} namespaceId */
 function list(namespaceId) {
   const {search, text, group, type, tag, sort, pageNo} = route().params;
@@ -76,7 +130,11 @@ function list(namespaceId) {
   if (selection.of !== of) selection = {of, ids: new Set(), all: false};
   const entries = watch('admin/cs/config/list', {namespaceId, pageSize: PAGE_SIZE}, {...criteria, sort, pageNo});
   const filtered = Object.values(criteria).some(Boolean);
+  const inForce = releasesIn(namespaceId)?.totalCount;
   return [
+    inForce
+      ? notice('plain', [t('gray.inForce', inForce), linkButton(t('show'), link('configuration', {gray: true}))])
+      : nothing,
     filters(
       filter('search', t('search'), t('entries.searchHint')),
       filter('text', t('entries.text'), t('entries.textHint')),
@@ -103,9 +161,9 @@ function results(page, matching, empty) {
   const chosen = selection.all ? shown : shown.filter(id => selection.ids.has(id));
   const wholePage = chosen.length === shown.length;
   const selected = selection.all ? matching : {namespaceId: matching.namespaceId, ids: chosen.join()};
-  const affected = selection.all
-    ? [{namespaceId: matching.namespaceId}]
-    : page.pageItems.filter(row => chosen.includes(row.id));
+  const rows = selection.all ? undefined : page.pageItems.filter(row => chosen.includes(row.id));
+  const affected = rows ?? [{namespaceId: matching.namespaceId}];
+  const gray = new Set(releasesIn(matching.namespaceId)?.pageItems.map(nameKey));
   const tools = [
     button([icon('download'), t('export.title')], () =>
       withEntries(chosen.length ? selected : matching, exportEntries),
@@ -115,7 +173,7 @@ function results(page, matching, empty) {
       : nothing,
     chosen.length && affected.every(mayChange)
       ? button([icon('remove'), t('entries.delete')], () =>
-          withEntries(selected, found => deleteEntries(found, () => select([]))),
+          withEntries(selected, found => deleteEntries(found, () => select([]), rows)),
         )
       : nothing,
   ];
@@ -141,7 +199,7 @@ function results(page, matching, empty) {
                 select(chosen.includes(id) ? chosen.filter(other => other !== id) : [...chosen, id]),
               ),
           },
-          {title: t('dataId'), sort: 'dataId', cell: name},
+          {title: t('dataId'), sort: 'dataId', cell: row => name(row, gray.has(nameKey(row)))},
           {title: t('group'), sort: 'group', cell: row => row.groupName},
           {title: t('type'), cell: row => row.type},
           page.pageItems.some(row => row.configTags) && {title: t('entryField.configTags'), cell: tags},
@@ -166,9 +224,12 @@ const checkbox = (label, checked, partly, toggle) =>
     @change=${toggle}
   />`;
 
-/** @param {Row} row */
-const name = row =>
-  html`<div><a href=${link('entry', entryKey(row))}>${wrapping(row.dataId)}</a></div>
+/** @param {Row} row @param {boolean} gray */
+const name = (row, gray) =>
+  html`<div>
+      <a href=${link('entry', entryKey(row))}>${wrapping(row.dataId)}</a>
+      ${gray ? badge('info', t('gray.release')) : nothing}
+    </div>
     ${row.desc ? html`<small class="entry-description" title=${row.desc}>${row.desc}</small>` : nothing}`;
 
 /** @param {Row} row */

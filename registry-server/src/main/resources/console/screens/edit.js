@@ -1,6 +1,6 @@
-// The editor of one entry. Without a data id in the link, it creates one.
+// The editor of one entry. Without a data id in the link, it creates one; with a `grayName`, it edits that release.
 /** @import {Failure, Result} from '../types.js' */
-/** @import {Entry, Key, Verdict} from '../types/entry.js' */
+/** @import {Entry, GrayText, Key, Verdict} from '../types/entry.js' */
 /** @import {Draft} from '../parts/drafts.js' */
 import {announce, propose} from '../action.js';
 import {send} from '../api.js';
@@ -26,10 +26,12 @@ import {
   audience,
   chosenEntry,
   configPermission,
+  entryKey,
   followEntry,
   fullName,
   guard,
   isCiphertext,
+  leftOut,
   messageField,
   place,
   publish,
@@ -40,6 +42,7 @@ import {
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
+import {changeText, followRelease, readRelease, startRelease} from '../parts/gray.js';
 import {MASK} from '../parts/secrets.js';
 import {link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
@@ -59,6 +62,7 @@ const CHECKED_WHILE_TYPING_MAX = 100_000;
  * @property {Result<Verdict>} [syntax]
  * @property {{failure?: Failure, bySyntax?: boolean}} [stopped] Why the last save did not get to its dialog.
  * @property {boolean} [named] Whether a save has looked up the name of a new entry, which is followed from then on.
+ * @property {boolean} [toSome] Whether the last save was to start a gray release.
  * @property {boolean} [busy]
  * @property {HTMLDialogElement | null} [dialog] That of the last save.
  */
@@ -70,20 +74,32 @@ let shown;
 /** The draft that the user has left, and was told of. @type {Draft | undefined} */
 let reminded;
 
+/** @returns {Key} */
+function chosenText() {
+  const key = chosenEntry();
+  return {...key, grayName: (key.dataId && route().screen === 'edit' && route().params.grayName) || undefined};
+}
+
+/** @param {Key} key */
+const follow = key => (key.grayName ? followRelease(key) : followEntry(key).entry);
+
+/** @param {Key} key */
+const overview = key => link('entry', entryKey(key));
+
 export function view() {
   remindOfEdits();
-  const key = chosenEntry();
+  const key = chosenText();
   let draft = findDraft(key);
   const follows = key.dataId || draft?.base || (draft && works.get(draft)?.named);
   /** @type {Result<Entry | null>} */
-  const present = follows ? followEntry(draft?.key ?? key).entry : {data: null};
+  const present = follows ? follow(draft?.key ?? key) : {data: null};
   const theirs = present.data;
   const differs = () => theirs !== undefined && stateOf(theirs) !== stateOf(draft?.base);
   if (theirs !== undefined && (!draft || (key.dataId && differs() && !isEdited(draft)))) {
     if (draft) dropDraft(draft);
     draft = startDraft(key, theirs);
   }
-  const trail = trailTo(key.dataId ? key : undefined);
+  const trail = trailTo(key.dataId ? chosenEntry() : undefined);
   if (!draft)
     return [
       heading(t('edit'), place(key), nothing, trail),
@@ -96,17 +112,19 @@ export function view() {
   if (differs()) work.dialog?.close();
   shown = {draft, key};
   const error = work.syntax?.data?.valid === false ? work.syntax.data : undefined;
-  const back = key.dataId ? link('entry', key) : link('configuration');
+  const back = key.dataId ? overview(key) : link('configuration');
+  const title = key.grayName ? t('gray.named', key.grayName) : t(draft.base ? 'editEntry' : 'createNamed', key.dataId);
   return keyed(
     draft,
     html`<div class="editing" @keydown=${(/** @type {KeyboardEvent} */ event) => saveByKey(event, work)}>
       ${heading(
-        key.dataId ? t(draft.base ? 'editEntry' : 'createNamed', key.dataId) : t('newEntry'),
+        key.dataId ? title : t('newEntry'),
         key.dataId ? place(key) : namespaceName(key.namespaceId),
         [
           isEdited(draft)
             ? [badge('warn', t('unsaved')), button(t('discard'), () => discard(work, back))]
             : linkButton(t('cancel'), back),
+          !key.grayName && (!key.dataId || mayChange(key)) ? button(t('gray.start'), () => save(work, true)) : nothing,
           html`<button type="button" class="primary" aria-disabled=${Boolean(work.busy)} @click=${() => save(work)}>
             ${t('save')}
           </button>`,
@@ -115,7 +133,8 @@ export function view() {
       )}
       ${otherEditors(key).map(user => notice('warn', t('editsOfUser', user)))}
       ${key.dataId && !mayChange(key) ? notice('warn', t('readOnlyEntry', configPermission('operate', key))) : nothing}
-      ${differs() ? conflict(work, theirs ?? null) : nothing} ${encryption(draft)} ${details(work, !key.dataId)}
+      ${differs() ? conflict(work, theirs ?? null) : nothing} ${encryption(draft)}
+      ${key.dataId && !key.grayName ? leftOut(key) : nothing} ${key.grayName ? nothing : details(work, !key.dataId)}
       ${work.code.view(format(draft), error, isCiphertext(draft.values))} ${verdict(work, error)}
     </div>`,
   );
@@ -128,7 +147,7 @@ function remindOfEdits() {
   const left = shown;
   const {screen} = route();
   // These two screens show a draft by themselves.
-  const ahead = screen === 'edit' || screen === 'entry' ? findDraft(chosenEntry()) : undefined;
+  const ahead = screen === 'edit' || screen === 'entry' ? findDraft(chosenText()) : undefined;
   if (ahead && ahead === reminded) {
     reminded = undefined;
     announce(undefined);
@@ -241,7 +260,7 @@ function details(work, naming) {
 /** The line below the text: its syntax, and why a save has stopped. @param {Work} work @param {Verdict | undefined} error */
 function verdict(work, error) {
   const {stopped, syntax, draft} = work;
-  const anyway = stopped?.bySyntax ? button(t('saveAnyway'), () => save(work, true)) : nothing;
+  const anyway = stopped?.bySyntax ? button(t('saveAnyway'), () => save(work, work.toSome, true)) : nothing;
   /** @type {unknown} */
   let content = syntax?.data?.valid ? badge('good', t('wellFormed', format(draft).toUpperCase())) : nothing;
   if (stopped?.failure) {
@@ -284,7 +303,7 @@ function conflict(work, theirs) {
             </details>`
           : nothing,
       ],
-      [button(t('discardMine'), () => discard(work, link('entry', draft.key))), button(t('keepMine'), keep)],
+      [button(t('discardMine'), () => discard(work, overview(draft.key))), button(t('keepMine'), keep)],
     )}
   </div>`;
 }
@@ -321,20 +340,23 @@ function saveByKey(event, work) {
 }
 
 /** Opens the dialog, unless the text is malformed or the entry has changed. @param {Work} work */
-async function save(work, evenIfMalformed = false) {
+async function save(work, toSome = false, evenIfMalformed = false) {
   const {draft} = work;
   const fields = /** @type {NodeListOf<HTMLInputElement>} */ (document.querySelectorAll('.editing .fields input'));
   if (work.busy || ![...fields].every(field => field.reportValidity())) return;
   const key = {...draft.key};
   const values = {...draft.values};
   clearTimeout(work.timer);
-  Object.assign(work, {busy: true, named: true, stopped: undefined, settled: values.content});
+  Object.assign(work, {busy: true, toSome, named: true, stopped: undefined, settled: values.content});
   redraw();
-  const [syntax, present] = await Promise.all([evenIfMalformed ? work.syntax : checkSyntax(work), readEntry(key)]);
+  const [syntax, present] = await Promise.all([
+    evenIfMalformed ? work.syntax : checkSyntax(work),
+    (key.grayName ? readRelease : readEntry)(key),
+  ]);
   work.busy = false;
   redraw();
   if (shown?.draft !== draft) return;
-  if (JSON.stringify([key, values]) !== JSON.stringify([draft.key, draft.values])) return save(work);
+  if (JSON.stringify([key, values]) !== JSON.stringify([draft.key, draft.values])) return save(work, toSome);
   const malformed = syntax?.data?.valid === false;
   if (present.failure) {
     work.stopped = present;
@@ -350,35 +372,61 @@ async function save(work, evenIfMalformed = false) {
     work.stopped = {failure: syntax.failure, bySyntax: true};
     if (syntax.data) work.code.goTo(syntax.data);
   } else {
-    confirmSave(draft, malformed);
+    confirmSave(draft, malformed, toSome);
     work.dialog = document.querySelector('dialog');
   }
 }
 
-/** @param {Draft} draft @param {boolean} malformed */
-function confirmSave(draft, malformed) {
+/** @param {Draft} draft @param {boolean} malformed @param {boolean} toSome */
+function confirmSave(draft, malformed, toSome) {
   const {base} = draft;
   const key = {...draft.key};
   const values = filled(draft);
   const {content, encryptedDataKey} = values;
   // What is not sent stays as it is stored, and null removes it.
   const changes = Object.entries(edits(values, base)).map(([name, value]) => [name, value || null]);
+  /** @param {typeof values | Entry} after */
+  const differences = after => [
+    comparison(base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
+    malformed ? notice('warn', t('savingMalformed')) : nothing,
+  ];
+  // The user may have typed on while the answer was on its way.
+  const done = () => matches(filled(draft), values) && leave(draft, overview(key));
+  if (key.grayName && base) {
+    return changeText(
+      /** @type {GrayText} */ (base),
+      {content, encryptedDataKey},
+      {effect: () => differences(values), done},
+    );
+  }
+  if (key.grayName || toSome) {
+    // A release has the type of its entry.
+    const type = base || key.grayName ? undefined : values.type;
+    const dropped = changes.some(([name]) => name !== 'content' && (name !== 'type' || base));
+    return startRelease(
+      key,
+      {content, encryptedDataKey, type},
+      {
+        guard: key.grayName ? undefined : guard(key, base),
+        effect: () => [
+          dropped ? notice('warn', t('gray.onlyText')) : nothing,
+          differences({...(base ?? values), content}),
+        ],
+        done,
+      },
+    );
+  }
   propose({
     title: t('save'),
     subject: fullName(key),
     fields: [messageField()],
     need: configPermission('operate', key),
     guard: guard(key, base),
-    effect: () => [
-      comparison(base, values, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
-      malformed ? notice('warn', t('savingMalformed')) : nothing,
-      audience(key),
-    ],
+    effect: () => [differences(values), audience(key)],
     calls: ({message}) =>
       publish(key, {...Object.fromEntries(changes), content, encryptedDataKey, casMd5: base?.md5 ?? ABSENT, message}),
     undo: base ? () => undoSave(base, content) : undefined,
-    // The user may have typed on while the answer was on its way.
-    done: () => matches(filled(draft), values) && leave(draft, link('entry', key)),
+    done,
   });
 }
 

@@ -1,26 +1,29 @@
-/** @import {Responses, Result} from '../types.js' */
-/** @import {Entry, Key} from '../types/entry.js' */
+/** @import {Result} from '../types.js' */
+/** @import {Entry, GrayText, Key, Listeners, Release} from '../types/entry.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {
   ABSENT,
-  audience,
   chosenEntry,
   configPermission,
   entryKey,
   entryTabs,
   followEntry,
+  followListeners,
   fullName,
   guard,
   messageField,
   place,
+  recipients,
   republish,
+  shareOf,
   trailTo,
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {formatOf} from '../parts/formats.js';
+import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} from '../parts/gray.js';
 import {linesOf} from '../parts/line-ends.js';
 import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
 import {link, listing, redraw} from '../route.js';
@@ -45,6 +48,8 @@ import {
 /** A browser lays out all of a text, but the editor only what is in view. */
 const SHOWN_CHARS_MAX = 50_000;
 const SHOWN_LINES_MAX = 1_000;
+/** The latest changes may be those of gray releases. */
+const CHANGES_SEARCHED = 20;
 
 /** @type {WeakMap<Entry, {revealed: boolean, lines: unknown[], rest: number, hasSecrets: boolean}>} */
 const drawn = new WeakMap();
@@ -54,6 +59,7 @@ export function view() {
   const need = configPermission('discover', key);
   const {entry, listeners: all} = followEntry(key);
   const {data} = entry;
+  const releases = all.data?.releases ?? [];
   return [
     heading(
       key.dataId || t('configuration'),
@@ -72,29 +78,29 @@ export function view() {
       : nothing,
     loaded(
       entry,
-      found =>
+      found => [
         found
-          ? [facts(found, all), text(found)]
-          : notice('plain', [t('noEntry'), mayChange(key) ? linkButton(t('create'), link('edit', key)) : nothing]),
+          ? facts(found, all)
+          : notice('plain', [
+              t(releases.length ? 'gray.noPlain' : 'noEntry'),
+              mayChange(key) ? linkButton(t('create'), link('edit', key)) : nothing,
+            ]),
+        releases.map(release => releaseCard({...key, grayName: release.grayName}, release, found, all.data)),
+        found ? text(found, releases.length ? t('gray.plain') : t('text')) : nothing,
+      ],
       need,
     ),
-    entry.failure ? nothing : listeners(key, need),
+    entry.failure ? nothing : listeners(key, need, releases.length > 0),
   ];
 }
 
-/** @param {Entry} entry @param {Result<Responses['admin/cs/config/listeners']>} listeners */
+/** @param {Entry} entry @param {Result<Listeners>} listeners */
 function facts(entry, {data}) {
-  const change = watch('admin/cs/history/list', {...entryKey(entry), pageSize: 1}).data?.pageItems[0];
+  const change = watch('admin/cs/history/list', {...entryKey(entry), pageSize: CHANGES_SEARCHED}).data?.pageItems.find(
+    each => !each.grayName,
+  );
   const {srcUser: by, message} = change?.modifyTime === entry.modifyTime ? change : {};
   const total = data?.listeners.totalCount ?? 0;
-  /** @param {string} name @param {unknown} value */
-  const fact = (name, value, kind = '') =>
-    value
-      ? html`<div class=${kind}>
-          <dt>${name}</dt>
-          <dd>${value}</dd>
-        </div>`
-      : nothing;
   return html`<dl class="card entry-facts">
     ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}</div>`)}
     ${fact(t('modified'), html`${ago(entry.modifyTime)}${by ? ` · ${by}` : ''}`)} ${fact(t('type'), entry.type)}
@@ -105,6 +111,43 @@ function facts(entry, {data}) {
     )}
     ${fact(t('changeMessage'), message)} ${fact(t('description'), entry.desc, 'about')}
   </dl>`;
+}
+
+/** @param {string} name @param {unknown} value */
+const fact = (name, value, kind = '') =>
+  value
+    ? html`<div class=${kind}>
+        <dt>${name}</dt>
+        <dd>${value}</dd>
+      </div>`
+    : nothing;
+
+/** @param {Key} key @param {Release} release @param {Entry | null} plain @param {Listeners | undefined} all */
+function releaseCard(key, release, plain, all) {
+  const result = followRelease(key);
+  const {total, behind} = shareOf(all, release.grayName);
+  /** @param {GrayText} seen */
+  const tools = seen => [
+    linkButton(t('gray.editText'), link('edit', key)),
+    button(t('gray.stop'), () => stop(seen)),
+    canWiden(seen) ? button(t('gray.widen'), () => widen(seen)) : nothing,
+    button(t('gray.promote'), () => promote(seen, plain), 'primary'),
+  ];
+  return card(
+    t('gray.named', release.grayName),
+    [
+      html`<dl class="entry-facts">
+        ${fact(t('listeners'), html`<div role="status">${total ? progress(total, behind) : t('gray.nobody')}</div>`)}
+        ${fact(t('gray.rule'), ruleText(release))} ${fact(t('gray.began'), result.data && ago(result.data.createTime))}
+      </dl>`,
+      loaded(
+        result,
+        seen => seen && differenceTo(plain, seen.content, release.grayName),
+        configPermission('discover', key),
+      ),
+    ],
+    result.data && mayChange(key) ? tools(result.data) : nothing,
+  );
 }
 
 /** @param {Entry} entry */
@@ -132,11 +175,11 @@ function linesToDraw(entry) {
   return plain;
 }
 
-/** @param {Entry} entry */
-function text(entry) {
+/** @param {Entry} entry @param {string} title */
+function text(entry, title) {
   const {lines, rest, hasSecrets} = linesToDraw(entry);
   return card(
-    t('text'),
+    title,
     [
       html`<pre class="entry-text" tabindex="0">${lines.map(line => html`<span>${line}</span>`)}</pre>`,
       rest > 0 ? html`<small><a href=${link('edit', chosenEntry())}>${t('restInEditor', rest)}</a></small>` : nothing,
@@ -145,9 +188,9 @@ function text(entry) {
   );
 }
 
-/** @param {Key} key @param {string} need */
-function listeners(key, need) {
-  const result = watch('admin/cs/config/listeners', {...key, pageSize: 20}, listing());
+/** @param {Key} key @param {string} need @param {boolean} gray Whether the entry has releases. */
+function listeners(key, need, gray) {
+  const result = watch('admin/cs/config/listeners', {...key, pageSize: 20}, {...listing(), claims: gray || undefined});
   return card(
     t('listeners'),
     loaded(
@@ -161,7 +204,15 @@ function listeners(key, need) {
               sort: 'application',
               cell: row => html`${row.application}<small>${term('protocol', row.protocol)}</small>`,
             },
-            {title: t('address'), sort: 'address', cell: addressLink},
+            {
+              title: t('address'),
+              sort: 'address',
+              cell: row => [
+                addressLink(row),
+                row.clientIp && row.clientIp !== row.ip ? html`<small>${t('declares', row.clientIp)}</small>` : nothing,
+              ],
+            },
+            gray && {title: t('text'), cell: row => (row.grayName ? badge('info', row.grayName) : t('gray.plain'))},
             {
               title: t('state'),
               sort: 'state',
@@ -188,7 +239,14 @@ function remove(entry) {
     need: configPermission('operate', entry),
     dangerous: true,
     guard: guard(entry, entry),
-    effect: () => [html`<p>${t('removeEntryEffect')}</p>`, audience(entry)],
+    effect() {
+      const names = followListeners(entry).data?.releases?.map(release => release.grayName);
+      return [
+        html`<p>${t('removeEntryEffect')}</p>`,
+        names ? notice('warn', t('gray.deletionStops', names.join(', '))) : nothing,
+        recipients(entry, true),
+      ];
+    },
     calls: ({message}) => ({
       method: 'DELETE',
       path: 'admin/cs/config',

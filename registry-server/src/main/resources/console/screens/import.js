@@ -240,7 +240,11 @@ function start({file, namespaceId = ''}) {
       },
     ],
     effect: ({policy}) =>
-      loaded(current.preview ?? {}, data => effect(data, policy), configPermission('discover', {namespaceId})),
+      loaded(
+        current.preview ?? {},
+        data => effect(data, namespaceId, policy),
+        configPermission('discover', {namespaceId}),
+      ),
     ready: ({policy, anyway}) => written(preview(), policy) > 0 && anyway !== 'false',
     calls: ({policy = 'SKIP'}) => ({
       method: 'POST',
@@ -256,12 +260,12 @@ function start({file, namespaceId = ''}) {
   });
 }
 
-/** @param {Preview} preview @param {string} [policy] */
-function effect(preview, policy) {
+/** @param {Preview} preview @param {string} namespaceId @param {string} [policy] */
+function effect(preview, namespaceId, policy) {
   const unused = preview.invalid.length + preview.unrecognized.length;
   const malformed = malformedWritten(preview, policy);
   return [
-    policyEffect(preview, policy),
+    policyEffect(preview, namespaceId, policy),
     malformed.length
       ? [notice('bad', t('import.malformedCount', malformed.length)), someNames(malformed, malformed.length)]
       : nothing,

@@ -8,7 +8,7 @@ import {namespaceName} from '../namespaces.js';
 import {comparison, heldText} from '../parts/changes.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, followEntry} from '../parts/editor.js';
-import {mayChange} from '../parts/entries.js';
+import {mayChange, releasesIn} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {localTime, t, time} from '../text.js';
 import {badge, button, card, heading, icon, loaded, notice, pager, table, valueOf} from '../ui.js';
@@ -76,11 +76,21 @@ function warning({complete, unknownCount, deletionsKnown}) {
 }
 
 /** @param {Rewind} plan */
+function grayEffect({namespaceId, deleteCount, grayCount = 0}) {
+  const stopped = deleteCount && (releasesIn(namespaceId)?.totalCount ?? 0) - grayCount;
+  return [
+    grayCount ? notice('warn', t('gray.rewindKeeps', grayCount)) : nothing,
+    stopped > 0 ? notice('warn', t('gray.rewindStops', stopped)) : nothing,
+  ];
+}
+
+/** @param {Rewind} plan */
 function preview(plan) {
   const {namespaceId, entries} = plan;
   const steps = plan.changeCount + plan.restoreCount + plan.deleteCount;
   return [
     warning(plan),
+    grayEffect(plan),
     card(
       summary(plan),
       [
@@ -151,6 +161,7 @@ function rewind(plan) {
       html`<p><strong>${summary(plan)}</strong></p>
         <p>${t('rewindEffect', time(atMillis))}</p>`,
       warning(plan),
+      grayEffect(plan),
     ],
     calls: () => ({
       method: 'POST',

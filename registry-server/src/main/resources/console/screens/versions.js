@@ -1,6 +1,6 @@
 // The versions of one entry. The link's `from` and `to` name the two that are compared.
 /** @import {Result} from '../types.js' */
-/** @import {Change, Entry, Key} from '../types/entry.js' */
+/** @import {Change, Entry, Key, Release, Rule} from '../types/entry.js' */
 /** @import {Text} from '../parts/changes.js' */
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
@@ -8,6 +8,7 @@ import {once} from '../live.js';
 import {author, comparison, heldText, reason, rollBack} from '../parts/changes.js';
 import {chosenEntry, configPermission, entryTabs, followEntry, fullName, place, trailTo} from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
+import {followRelease, recordedRule, ruleText} from '../parts/gray.js';
 import {here, redraw, route} from '../route.js';
 import {session} from '../session.js';
 import {t, time} from '../text.js';
@@ -18,16 +19,19 @@ const LISTED_MAX = 10_000;
 const PAGE_SIZE = 6;
 
 /**
- * The entry as a change has left it. The server keeps its text with the next change, which `nid` names.
+ * The plain text, or that of a gray release, as a change has left it. The server keeps it with the next change of the
+ * same text, which `nid` names.
  * @typedef {{id: string, change?: Change, nid?: string, kind: 'created' | 'changed' | 'deleted' | 'earlier',
- *   current: boolean}} Version
+ *   current: boolean, grayName: string, rule?: Rule}} Version
  */
 
 export function view() {
   const key = chosenEntry();
   const need = configPermission('discover', key);
   const {entry, listeners} = followEntry(key);
-  const changes = once('admin/cs/history/list', {...key, pageSize: LISTED_MAX}, {version: listeners.data?.entryId});
+  const releases = listeners.data?.releases ?? [];
+  const version = [listeners.data?.entryId, ...releases.map(release => release.modifyTime)].join('-');
+  const changes = once('admin/cs/history/list', {...key, pageSize: LISTED_MAX}, {version});
   return [
     heading(
       key.dataId || t('versions'),
@@ -38,7 +42,12 @@ export function view() {
       trailTo(),
     ),
     entryTabs(key),
-    loaded(entry, present => loaded(changes, page => listed(key, versionsOf(page.pageItems), present), need), need),
+    loaded(
+      entry,
+      present =>
+        loaded(changes, page => listed(key, versionsOf(page.pageItems, Boolean(present), releases), present), need),
+      need,
+    ),
   ];
 }
 
@@ -54,18 +63,49 @@ function purge(key, exists) {
   });
 }
 
-/** @param {Change[]} changes The newest first. */
-function versionsOf(changes) {
+/** @param {Change[]} changes The newest first. @param {boolean} exists @param {Release[]} releases */
+function versionsOf(changes, exists, releases) {
+  /** The oldest change so far of each text. @type {Map<string, Change>} */
+  const later = new Map();
+  /** @param {Change | undefined} holder */
+  const ruleIn = holder => (holder?.grayName ? recordedRule(holder.extInfo) : undefined);
   /** @type {Version[]} */
-  const versions = changes.map((change, index) => {
-    const common = {id: change.id, change, current: index === 0};
-    if (change.opType.startsWith('I')) return {...common, kind: 'created', nid: change.id};
-    if (change.opType.startsWith('D')) return {...common, kind: 'deleted'};
-    return {...common, kind: 'changed', nid: changes[index - 1]?.id};
+  const versions = changes.map(change => {
+    const {id, grayName = ''} = change;
+    const next = later.get(grayName);
+    later.set(grayName, change);
+    const common = {id, change, grayName, current: !next};
+    if (change.opType.startsWith('I')) return {...common, kind: 'created', nid: id, rule: ruleIn(change)};
+    if (change.opType.startsWith('D')) return {...common, kind: 'deleted', current: false, rule: ruleIn(change)};
+    return {
+      ...common,
+      kind: 'changed',
+      nid: next?.id,
+      rule: ruleIn(next) ?? releases.find(each => each.grayName === grayName),
+    };
   });
-  const oldest = versions.at(-1);
-  if (oldest && oldest.kind !== 'created') versions.push({id: '0', kind: 'earlier', nid: oldest.id, current: false});
+  for (const [grayName, oldest] of later) {
+    if (oldest.opType.startsWith('I')) continue;
+    versions.push({
+      id: `0${grayName}`,
+      grayName,
+      kind: 'earlier',
+      nid: oldest.id,
+      rule: ruleIn(oldest),
+      current: false,
+    });
+  }
+  if (exists && later.size && !later.has('')) versions.push({id: '0', grayName: '', kind: 'earlier', current: true});
   return versions;
+}
+
+/** The end of a release leaves no text to compare. @param {Version} version */
+const hasEnded = ({grayName, kind}) => Boolean(grayName) && kind === 'deleted';
+
+/** What a version has replaced. The first text of a release replaces the plain one. @param {Version[]} versions @param {Version} version */
+function predecessor(versions, version) {
+  const grayName = version.kind === 'created' ? '' : version.grayName;
+  return versions.slice(versions.indexOf(version) + 1).find(each => each.grayName === grayName);
 }
 
 /** @param {Version} version */
@@ -74,20 +114,22 @@ const nameOf = ({change}) => (change ? time(change.modifyTime) : t('version.earl
 /** @param {Key} key @param {Version[]} versions @param {Entry | null} present */
 function listed(key, versions, present) {
   const {params} = route();
-  const to = versions.find(each => each.id === params.to) ?? versions[0];
+  const to = versions.find(each => each.id === params.to) ?? versions.find(each => !hasEnded(each));
   if (!to) return card(t('versions'), html`<div class="empty">${t('noVersions')}</div>`);
-  const from = versions.find(each => each.id === params.from) ?? versions[versions.indexOf(to) + 1];
+  const from = versions.find(each => each.id === params.from) ?? predecessor(versions, to);
   const pageNumber = Math.max(1, Math.trunc(Number(params.pageNo)) || 1);
   const pageItems = versions.slice((pageNumber - 1) * PAGE_SIZE, pageNumber * PAGE_SIZE);
 
   /** @param {Version | undefined} version @returns {Result<Text | null>} */
   function textOf(version) {
     if (version?.nid) return heldText(key, version.nid);
-    return {data: version?.kind === 'changed' ? present : null};
+    if (!version?.current) return {data: null};
+    return version.grayName ? followRelease({...key, grayName: version.grayName}) : {data: present};
   }
 
   /** @param {Version} version @param {'from' | 'to'} side @param {Version | undefined} chosen */
   function radio(version, side, chosen) {
+    if (hasEnded(version)) return nothing;
     const choose = () => compare({from: from?.id, to: to?.id, [side]: version.id});
     return html`<input
       type="radio"
@@ -99,9 +141,9 @@ function listed(key, versions, present) {
   }
 
   /** @param {Version} version */
-  const actions = ({id, nid, current}) => [
+  const actions = ({id, nid, current, grayName}) => [
     button(t('showChange'), () => compare({from: undefined, to: id})),
-    nid && !current && mayChange(key)
+    nid && !current && !grayName && mayChange(key)
       ? button(t(present ? 'rollBack' : 'restoreEntry'), () => rollBack(key, nid, present))
       : nothing,
   ];
@@ -110,10 +152,18 @@ function listed(key, versions, present) {
   const label = version => {
     if (!version) return t('absentEntry');
     const note = version.kind === 'deleted' ? t('version.deleted') : version.change?.srcUser;
-    return [nameOf(version), note].filter(Boolean).join(' · ');
+    return [version.grayName && t('gray.named', version.grayName), nameOf(version), note].filter(Boolean).join(' · ');
   };
   const need = configPermission('discover', key);
   const [before, after] = [textOf(from), textOf(to)];
+  /** A release has no details of its own. @param {Text | null} old @param {Text | null} fresh */
+  const compared = (old, fresh) =>
+    comparison(
+      old,
+      old && fresh && (from?.grayName || to.grayName) ? {...old, content: fresh.content} : fresh,
+      label(from),
+      label(to),
+    );
   return [
     card(t('versionCount', versions.length), [
       table(
@@ -126,14 +176,15 @@ function listed(key, versions, present) {
           },
           {
             title: t('event'),
-            cell: ({kind, current, change}) =>
-              html`${t(`version.${kind}`)}
-              ${current && present ? badge('good', t('currentVersion')) : nothing}${reason(change)}`,
+            cell: ({kind, current, change, grayName, rule}) =>
+              html`${grayName ? [badge('info', t('gray.named', grayName)), ' ', t(`gray.version.${kind}`)] : t(`version.${kind}`)}
+              ${current && (grayName || present) ? badge('good', t('currentVersion')) : nothing}
+              ${rule && html`<small>${ruleText(rule)}</small>`}${reason(change)}`,
           },
           {title: t('by'), cell: ({change}) => change && author(change)},
           {title: t('side.from'), cell: row => radio(row, 'from', from)},
           {title: t('side.to'), cell: row => radio(row, 'to', to)},
-          {title: t('actions'), kind: 'actions', cell: actions},
+          {title: t('actions'), kind: 'actions', cell: row => (hasEnded(row) ? nothing : actions(row))},
         ],
         {key: row => row.id},
       ),
@@ -147,7 +198,7 @@ function listed(key, versions, present) {
     html`<div id="differences">
       ${card(
         t('differences'),
-        loaded(before, old => loaded(after, fresh => comparison(old, fresh, label(from), label(to)), need), need),
+        loaded(before, old => loaded(after, fresh => compared(old, fresh), need), need),
       )}
     </div>`,
   ];

@@ -2,10 +2,18 @@
 /** @import {Page} from '../types.js' */
 
 /**
- * @typedef {{namespaceId: string, groupName: string, dataId: string}} Key
+ * @typedef {{namespaceId: string, groupName: string, dataId: string, grayName?: string}} Key With a `grayName`, it
+ *   names that release of the entry.
  * @typedef {{type: string, desc?: string, configTags?: string}} Details
  * @typedef {Key & Details & {md5: string, appName: string, id: string, encryptedDataKey: string, modifyTime: number,
  *   content: string, decrypted?: true}} Entry
+ * @typedef {{addresses?: string, labels?: string, percent?: number}} Rule It has one of them.
+ * @typedef {Rule & {grayName: string, modifyTime: number}} Release
+ * @typedef {Entry & Release & {createTime: number, hasPlainText: boolean}} GrayText
+ * @typedef {{ip: string, application: string, protocol: string, member: string, current: boolean, grayName?: string,
+ *   clientIp?: string, labels?: Record<string, string>}} Listener
+ * @typedef {{entryId: string, md5: string, behind: number, listeners: Page<Listener>,
+ *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
  *   entry, or the text that it has replaced.
@@ -13,12 +21,13 @@
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
  *   currentMd5?: string}} RewindStep
  * @typedef {{namespaceId: string, atMillis: number, token: string, complete: boolean, deletionsKnown: boolean,
- *   restoreCount: number, changeCount: number, deleteCount: number, unknownCount: number,
+ *   restoreCount: number, changeCount: number, deleteCount: number, unknownCount: number, grayCount?: number,
  *   entries: Page<RewindStep>}} Rewind
  * @typedef {{
  *   'admin/cs/config': Entry,
- *   'admin/cs/config/listeners': {entryId: string, md5: string, behind: number,
- *     listeners: Page<{ip: string, application: string, protocol: string, member: string, current: boolean}>},
+ *   'admin/cs/config/listeners': Listeners,
+ *   'admin/cs/config/gray': GrayText[],
+ *   'admin/cs/config/gray/list': Page<Omit<GrayText, 'content'>>,
  *   'admin/cs/history': Change & {content: string},
  *   'admin/cs/history/list': Page<Change>,
  *   'admin/cs/history/deleted': Page<Change>,

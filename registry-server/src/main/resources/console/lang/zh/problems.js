@@ -54,7 +54,8 @@ export default {
   'advice.loop-stuck': '请保存线程转储和日志，然后重启该节点。',
   'text.status-set': '运维人员已将节点状态设为 {status}，该节点拒绝客户端请求。',
   'advice.status-set': '可通过 PUT /nacos/v1/ns/operator/switches?{subject} 恢复。',
-  'text.gray-release-old': '{groupName} 中 {dataId} 的灰度发布 {grayName} 已持续 {days} 天，其客户端收不到该配置的修改。',
+  'text.gray-release-old':
+    '{groupName} 中 {dataId} 的灰度发布 {grayName} 已持续 {days} 天，其客户端收不到该配置的修改。',
   'advice.gray-release-old': '请打开该配置，全量发布或停止灰度。',
   'text.pushes-off': '运维人员已关闭推送，消费者将延迟收到变更。',
   'advice.pushes-off': '可通过 PUT /nacos/v1/ns/operator/switches?{subject} 恢复。',

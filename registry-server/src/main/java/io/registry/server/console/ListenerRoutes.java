@@ -9,6 +9,7 @@ import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigTexts;
 import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
@@ -93,6 +94,25 @@ final class ListenerRoutes {
         }
     }
 
+    /** A gray release without its text. It has one of {@code addresses}, {@code labels} and {@code percent}. */
+    private record Release(
+            String grayName,
+            @Nullable String addresses,
+            @Nullable String labels,
+            @Nullable Integer percent,
+            long modifyTime) {
+
+        static Release of(GrayRelease release) {
+            GrayRule rule = release.rule();
+            return new Release(
+                    rule.name(),
+                    rule.kind() == GrayRule.Kind.ADDRESSES ? rule.expression() : null,
+                    rule.kind() == GrayRule.Kind.LABELS ? rule.expression() : null,
+                    rule.kind() == GrayRule.Kind.PERCENT ? Integer.valueOf(rule.expression()) : null,
+                    release.entry().changedMillis());
+        }
+    }
+
     private record Part(
             int total,
             int behind,
@@ -101,14 +121,15 @@ final class ListenerRoutes {
 
     /**
      * {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. {@code shares} is
-     * left out unless the entry has a gray release or one is planned.
+     * left out unless the entry has a gray release or one is planned, and {@code releases} unless it has one.
      */
     private record Listeners(
             String md5,
             String entryId,
             int behind,
             Page<Row> listeners,
-            @Nullable List<Share> shares) {}
+            @Nullable List<Share> shares,
+            @Nullable List<Release> releases) {}
 
     private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
             .thenComparing(Row::application)
@@ -272,7 +293,10 @@ final class ListenerRoutes {
                                 : shares(all.stream()
                                         .flatMap(part -> part.shares() == null
                                                 ? Stream.of(new Share("", part.total(), part.behind()))
-                                                : part.shares().stream()))),
+                                                : part.shares().stream())),
+                        texts.gray().isEmpty()
+                                ? null
+                                : texts.gray().all().stream().map(Release::of).toList()),
                 results.unreachable());
     }
 }

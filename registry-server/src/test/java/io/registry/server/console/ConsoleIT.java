@@ -107,10 +107,13 @@ class ConsoleIT extends BrowserSuite {
         String retired = "groupName=DEFAULT_GROUP&dataId=retired.json";
         api.call("POST", "admin/cs/config?content=1&" + retired);
         api.call("DELETE", "admin/cs/config?" + retired);
+        String released = "groupName=DEFAULT_GROUP&dataId=pool.yaml";
+        api.call("POST", "admin/cs/config?content=1&" + released);
+        api.call("PUT", "admin/cs/config/gray?grayName=canary&labels=AppName%3Dcheckout&content=2&" + released);
         api.call("POST", "admin/ns/instance?serviceName=database&ip=127.0.1.8&port=5432&ephemeral=false");
         try (Application caller = Application.connect(api, "checkout", "127.0.1.7");
                 Tab fresh = chromium.open(cluster.node(0), language, "")) {
-            caller.publish("checkout", "127.0.1.7").subscribe("payments", "");
+            caller.publish("checkout", "127.0.1.7").subscribe("payments", "").listen("pool.yaml", "");
             fresh.page().locator("form").waitFor();
             checkBothWidths(fresh, language + "-login");
             fresh.logIn("nacos", Administrator.PASSWORD)
@@ -130,6 +133,11 @@ class ConsoleIT extends BrowserSuite {
                     "edit?" + ENTRY,
                     "edit",
                     "versions?" + ENTRY,
+                    "configuration?gray=true",
+                    "entry?" + released,
+                    "edit?" + released,
+                    "edit?grayName=canary&" + released,
+                    "versions?" + released,
                     "deleted",
                     "rewind?atMillis=1",
                     "import",
@@ -159,6 +167,12 @@ class ConsoleIT extends BrowserSuite {
             fresh.page().locator("button.danger").click();
             fresh.page().locator("dialog summary").click();
             checkBothWidths(fresh, language + "-drain");
+
+            fresh.go("entry?" + released).click("Widen|扩大范围");
+            fresh.page().locator("dialog .effect .tag").waitFor();
+            checkBothWidths(fresh, language + "-widen");
+            fresh.click("Cancel|取消").click("Promote|全量发布");
+            checkBothWidths(fresh, language + "-promote");
         }
     }
 

@@ -121,6 +121,75 @@ class EntriesIT extends BrowserSuite {
     }
 
     @Test
+    void aTextIsReleasedToSomeWidenedPromotedAndStopped() throws IOException {
+        String name = "DEFAULT_GROUP/pool.yaml";
+        String key = "groupName=DEFAULT_GROUP&dataId=pool.yaml";
+        String gray = "admin/cs/config/gray?" + key;
+        entries.publish("public", name, "password: hush\nsize: 1", "&type=yaml");
+        String md5 = entries.field("public", name, "md5");
+        try (Application near = Application.connect(api, "near", "127.0.0.1", "127.0.9.1");
+                Application far = Application.connect(api, "far", "127.0.0.1", "127.0.9.2")) {
+            near.listen("pool.yaml", md5);
+            far.listen("pool.yaml", md5);
+
+            append("edit?" + key, "0");
+            tab.click("Release to some first");
+            page.getByPlaceholder("10.1.0.7").fill("127.0.9");
+            tab.sees("expected: IP addresses");
+            page.getByPlaceholder("10.1.0.7").clear();
+            tab.click("near 127.0.9.1").sees("1 of 2 listeners would get").checkAccessibility("gray-start");
+            tab.confirm().seesRow("near", "canary").seesRow("far", "Plain text");
+            assertThat(page.locator("text-diff ins")).containsText("size: 10");
+            assertThat(page.locator("main")).not().containsText("hush");
+            near.listen("pool.yaml", api.values(gray, "md5").get(0));
+            tab.sees("2 of 2").click("Widen");
+            page.getByLabel("Choose clients by").selectOption("labels");
+            tab.click("AppName=near").click("AppName=far").sees("2 of 2 listeners would get");
+            tab.confirm().seesRow("far", "canary");
+            assertThat(api.values(gray, "labels")).containsExactly("AppName=near,far");
+
+            append("edit?grayName=canary&" + key, "0");
+            tab.click("^\\s*Save\\s*$").confirm().sees("Done: Save").click("Versions");
+            assertThat(tab.row("Gray release canary"))
+                    .containsText(new String[] {"AppName=near, far", "AppName=near, far", "127.0.9.1"});
+            assertThat(page.locator("text-diff :is(del, ins) code")).hasText(new String[] {"size: 10", "size: 100"});
+            assertThat(page.getByText("Roll back")).hasCount(0);
+
+            append("edit?" + key, "1");
+            tab.click("^\\s*Save\\s*$");
+            assertThat(page.locator("dialog")).containsText("will not reach everybody");
+            tab.confirm();
+            assertThat(page.locator(".entry-text")).containsText("size: 11");
+            tab.click("Promote").sees("changed after this release began");
+            entries.publish("public", name, "size: unseen", "");
+            tab.confirm().sees("Nothing was saved").click("Cancel").sees("size: unseen");
+            tab.click("Promote").confirm().sees("Done: Promote");
+            assertThat(entries.field("public", name, "content")).isEqualTo("password: hush\nsize: 100");
+            assertThat(api.get(gray)).isEmpty();
+        }
+        tab.go("versions?" + key + "&pageNo=2").click("Roll back");
+        assertThat(page.locator("dialog ins code").last()).hasText("size: 1");
+        tab.click("Cancel").go("history?kind=operated").seesRow("Promote gray release", "pool.yaml");
+
+        api.call("PUT", "admin/cs/config/gray?groupName=G&dataId=only&grayName=first&percent=5&content=a");
+        api.reader("onlooker", "public:*:config/*");
+        try (Tab reader = chromium.open(api.server(), "en", "entry?groupName=G&dataId=only")) {
+            reader.logIn("onlooker", "onlooker").sees("5% of the addresses").sees("+1");
+            assertThat(reader.page().locator("main .tools :is(a, button)")).hasCount(0);
+        }
+        tab.go("configuration").click("^Show$").seesRow("only", "No plain text");
+        tab.click("^only$").click("Stop").sees("lose the entry").confirm().sees("does not exist");
+        tab.click("Undo").sees("Gray release first");
+    }
+
+    private void append(String editor, String text) {
+        tab.go(editor);
+        page.locator(".ace_line").first().waitFor();
+        page.locator(".ace_text-input").press("Control+End");
+        page.keyboard().insertText(text);
+    }
+
+    @Test
     void aUserOfOneNamespaceSearchesClonesAndDeletesAllThatMatch() throws IOException {
         api.reader("team", "team:*:config/*");
         api.call("POST", "auth/permission?action=w&role=team&resource=team:*:config/*");

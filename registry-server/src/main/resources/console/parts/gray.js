@@ -1,0 +1,319 @@
+// Gray releases of one entry: their rules, and the dialogs that start, widen, promote and stop them.
+/** @import {Call, Params, Result} from '../types.js' */
+/** @import {Entry, GrayText, Key, Listener, Release, Rule} from '../types/entry.js' */
+/** @import {Action, Field, Values} from '../action.js' */
+import {propose} from '../action.js';
+import {get} from '../api.js';
+import {html, nothing} from '../lit.js';
+import {once} from '../live.js';
+import {redraw} from '../route.js';
+import {t} from '../text.js';
+import {loaded, notice, valueOf} from '../ui.js';
+import {sideBySide} from './diff.js';
+import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
+import {messageField, named, shareOf} from './editor.js';
+
+const PATH = 'admin/cs/config/gray';
+const LISTENERS = 'admin/cs/config/listeners';
+const KINDS = /** @type {const} */ (['addresses', 'labels', 'percent']);
+const OFFERED_MAX = 50;
+const TYPING_MILLIS = 300;
+
+/** @typedef {(typeof KINDS)[number]} Kind */
+
+/** @param {Rule} rule @returns {Kind} */
+const kindOf = rule => KINDS.find(kind => rule[kind] !== undefined) ?? 'addresses';
+
+/** @param {Rule | Values} source */
+const ruleOf = ({addresses, labels, percent}) => ({addresses, labels, percent});
+
+/** @param {Rule} rule */
+export function ruleText(rule) {
+  const kind = kindOf(rule);
+  const text = kind === 'percent' ? t('gray.share', rule.percent ?? '') : rule[kind];
+  return html`<span class="gray-rule" title=${text}>${text?.replaceAll(',', ', ').replaceAll('&&', ' && ')}</span>`;
+}
+
+/** A version has its rule as Nacos writes it. @param {string} extInfo @returns {Rule} */
+export function recordedRule(extInfo) {
+  const {type, expr} = JSON.parse(JSON.parse(extInfo).gray_rule);
+  return type === 'tag' ? {labels: `Vipserver-Tag=${expr}`} : {[type === 'beta' ? 'addresses' : type]: expr};
+}
+
+/** Behind a load balancer, a read may reach a member that lags. @param {Key} key */
+const reading = key => ({...entryKey(key), grayName: key.grayName, consistent: true});
+
+/** @param {Result<GrayText[]>} result @returns {Result<GrayText | null>} */
+const only = ({data, failure}) => ({data: data && (data[0] ?? null), failure});
+
+/** Returns null as the data of a release that has ended. @param {Key} key With its `grayName`. */
+export const readRelease = async key => only(await get(PATH, reading(key)));
+
+/** The text may be too long for the stream, so it is fetched again after each write. @param {Key} key With its `grayName`. */
+export function followRelease(key) {
+  const release = followListeners(key).data?.releases?.find(each => each.grayName === key.grayName);
+  return only(once(PATH, reading(key), {version: release?.modifyTime}));
+}
+
+/** @param {Key} key @param {Params} params @returns {Call} */
+const put = (key, params) => ({method: 'PUT', path: PATH, params: {...entryKey(key), ...params}});
+
+/** What the dialogs of a release share. The server compares only its text, so the guard adds its rule. @param {GrayText} release */
+function about(release) {
+  /** @param {GrayText | null} [each] */
+  const state = each => (each ? [each.md5, ruleOf(each)] : null);
+  async function read() {
+    const {data, failure} = await readRelease(release);
+    return {data: state(data), failure};
+  }
+  return {
+    subject: `${fullName(release)} · ${release.grayName}`,
+    need: configPermission('operate', release),
+    guard: {seen: state(release), read},
+  };
+}
+
+/** @param {Entry | null} plain @param {string} content @param {string} label */
+export const differenceTo = (plain, content, label) =>
+  sideBySide(plain?.content ?? '', content, {beforeLabel: t(plain ? 'gray.plain' : 'absentEntry'), afterLabel: label});
+
+/** @param {string} list */
+const items = list => list.split(',').flatMap(item => item.trim() || []);
+
+/** @param {string[]} list @param {string} item */
+const toggled = (list, item) => (list.includes(item) ? list.filter(other => other !== item) : [...list, item]);
+
+/** @typedef {{label: string, picked: boolean, toggle: () => string}} Offer `toggle` returns the new rule. */
+
+/** @param {Listener} listener @param {string} rule @returns {Offer[]} */
+function addressOffers({application, clientIp}, rule) {
+  if (!clientIp) return [];
+  const list = items(rule);
+  return [
+    {
+      label: `${application} ${clientIp}`,
+      picked: list.includes(clientIp),
+      toggle: () => toggled(list, clientIp).join(),
+    },
+  ];
+}
+
+/** @param {Listener} listener @param {string} rule @returns {Offer[]} */
+function labelOffers({labels = {}}, rule) {
+  const conditions = new Map(
+    rule.split('&&').map(each => {
+      const [name = '', values = ''] = each.split('=');
+      return [name.trim(), items(values)];
+    }),
+  );
+  // A rule cannot spell the others.
+  const usable = Object.entries(labels).filter(([name, value]) => /^[\w.-]+$/.test(name) && !/[,=&|]/.test(value));
+  return usable.map(([name, value]) => ({
+    label: `${name}=${value}`,
+    picked: Boolean(conditions.get(name)?.includes(value)),
+    toggle: () =>
+      [...new Map(conditions).set(name, toggled(conditions.get(name) ?? [], value))]
+        .flatMap(([each, values]) => (values.length ? `${each}=${values}` : []))
+        .join(' && '),
+  }));
+}
+
+/** An input for a rule, with what the present listeners declare to pick from. @param {Key} key @param {'addresses' | 'labels'} kind @param {string} [value] @returns {Field} */
+function pickingField(key, kind, value) {
+  let search = '';
+  /** @param {Event} event */
+  function find(event) {
+    search = valueOf(event).trim();
+    redraw();
+  }
+  /** @param {string} rule @param {(rule: string) => void} set */
+  function control(rule, set) {
+    const total = followListeners(key).data?.listeners.totalCount ?? 0;
+    const asked = {...entryKey(key), claims: true, pageSize: OFFERED_MAX, sort: 'application'};
+    const rows = once(LISTENERS, asked, {search, version: total}).data?.listeners.pageItems ?? [];
+    const offers = rows.flatMap(row => (kind === 'labels' ? labelOffers : addressOffers)(row, rule));
+    const distinct = [...new Map(offers.map(offer => [offer.label, offer])).values()];
+    return html`<label
+        >${t(`rule.${kind}`)}<input
+          required
+          spellcheck="false"
+          placeholder=${kind === 'labels' ? 'env=canary,test && AppName=orders' : '10.1.0.7, 10.2.0.0/16'}
+          .value=${rule}
+          @input=${(/** @type {Event} */ event) => set(valueOf(event))}
+      /></label>
+      <small>${t(`gray.hint.${kind}`)} ${distinct.length ? t('gray.pick') : ''}</small>
+      ${total > OFFERED_MAX ? html`<label>${t('gray.find', OFFERED_MAX, total)}<input type="search" @input=${find} /></label>` : nothing}
+      <div class="gray-offers">
+        ${distinct
+          .sort((a, b) => a.label.localeCompare(b.label, 'en', {numeric: true}))
+          .map(
+            ({label, picked, toggle}) =>
+              html`<button type="button" aria-pressed=${picked} @click=${() => set(toggle())}>${label}</button>`,
+          )}
+      </div>`;
+  }
+  return {name: kind, label: t(`rule.${kind}`), value, control, when: values => values.kind === kind};
+}
+
+/** @param {Key} key @param {Partial<Release>} present @returns {Field[]} */
+function ruleFields(key, present) {
+  // Nacos's beta takes no other rule.
+  const kinds = present.grayName === 'beta' ? [KINDS[0]] : KINDS;
+  return [
+    {
+      name: 'kind',
+      label: t('gray.chooseBy'),
+      value: kindOf(present),
+      options: kinds.map(kind => [kind, t(`rule.${kind}`)]),
+    },
+    pickingField(key, 'addresses', present.addresses),
+    pickingField(key, 'labels', present.labels),
+    {
+      name: 'percent',
+      label: t('rule.percent'),
+      type: 'number',
+      value: present.percent ?? 10,
+      min: 1,
+      max: 100,
+      hint: t('gray.hint.percent'),
+      when: values => values.kind === 'percent',
+    },
+  ];
+}
+
+/** Returns a view of who would get a release. It asks after a pause in the typing. @param {Key} key @param {Release} [present] */
+function preview(key, present) {
+  let [typed, settled, timer] = ['', '', 0];
+  /** @param {Values} values */
+  return values => {
+    const planned = {grayName: present?.grayName ?? values.grayName, ...ruleOf(values)};
+    if (typed !== JSON.stringify(planned)) {
+      typed = JSON.stringify(planned);
+      clearTimeout(timer);
+      timer = setTimeout(() => ((settled = typed), redraw()), TYPING_MILLIS);
+    }
+    if (!planned.grayName || KINDS.every(kind => !values[kind]?.trim())) return notice('plain', t('gray.needsRule'));
+    const all = followListeners(key).data;
+    const total = all?.listeners.totalCount ?? 0;
+    const before = present ? shareOf(all, present.grayName).total : 0;
+    const result =
+      typed === settled ? once(LISTENERS, {...entryKey(key), ...planned, claims: true}, {version: total}) : {};
+    return loaded(
+      result,
+      ({listeners: {totalCount, pageItems}}) => [
+        html`<p role="status">
+          ${present ? t('gray.getNow', before) : ''} <strong>${t('gray.wouldGet', totalCount, total)}</strong>
+          ${named(pageItems, totalCount)}
+        </p>`,
+        present && (totalCount < before || values.kind !== kindOf(present))
+          ? notice('warn', t('gray.narrows'))
+          : nothing,
+      ],
+      configPermission('discover', key),
+    );
+  };
+}
+
+/**
+ * @param {Key} key @param {{content: string, encryptedDataKey: string, type?: string}} text
+ * @param {Pick<Action, 'effect' | 'guard' | 'done'>} editor What the editor adds.
+ */
+export function startRelease(key, text, editor) {
+  const who = preview(key);
+  /** @param {string} [name] */
+  const isTaken = name => Boolean(followListeners(key).data?.releases?.some(each => each.grayName === name?.trim()));
+  propose({
+    ...editor,
+    title: t('gray.start'),
+    subject: fullName(key),
+    need: configPermission('operate', key),
+    fields: [
+      {name: 'grayName', label: t('gray.name'), value: key.grayName ?? (isTaken('canary') ? '' : 'canary')},
+      ...ruleFields(key, {}),
+      messageField(),
+    ],
+    effect: values => [
+      isTaken(values.grayName) ? notice('warn', t('gray.taken', values.grayName ?? '')) : who(values),
+      editor.effect(values),
+    ],
+    calls: values =>
+      put(key, {grayName: values.grayName, ...ruleOf(values), ...text, casMd5: ABSENT, message: values.message}),
+  });
+}
+
+/** @param {GrayText} release */
+function reached(release) {
+  const share = shareOf(followListeners(release).data, release.grayName);
+  const {data} = once(LISTENERS, {...entryKey(release), grayName: release.grayName}, {version: share.total});
+  return html`<p>${t('listenersReached', share.total)} ${named(data?.listeners.pageItems ?? [], share.total)}</p>`;
+}
+
+/** @param {GrayText} release @param {{content: string, encryptedDataKey: string}} text @param {Pick<Action, 'effect' | 'done'>} editor */
+export function changeText(release, text, editor) {
+  propose({
+    ...editor,
+    ...about(release),
+    // A new text leaves the rule alone, so that may have changed.
+    guard: undefined,
+    title: t('save'),
+    fields: [messageField()],
+    effect: values => [editor.effect(values), reached(release)],
+    calls: ({message}) => put(release, {grayName: release.grayName, ...text, casMd5: release.md5, message}),
+  });
+}
+
+/** The rule of a tag of Nacos is fixed. @param {Release} release */
+export const canWiden = ({grayName}) => !grayName.startsWith('tag_');
+
+/** @param {GrayText} release */
+export function widen(release) {
+  const condition = {grayName: release.grayName, casMd5: release.md5};
+  propose({
+    ...about(release),
+    title: t('gray.widen'),
+    fields: [...ruleFields(release, release), messageField()],
+    effect: preview(release, release),
+    calls: values => put(release, {...condition, ...ruleOf(values), message: values.message}),
+    undo: () => put(release, {...condition, ...ruleOf(release)}),
+  });
+}
+
+/** @param {GrayText} release @param {Entry | null} plain */
+export function promote(release, plain) {
+  const {grayName} = release;
+  propose({
+    ...about(release),
+    title: t('gray.promote'),
+    fields: [messageField()],
+    effect: () => [
+      html`<p>${t('gray.promoteEffect')}</p>`,
+      plain && plain.modifyTime > release.createTime ? notice('warn', t('gray.replacesEdit')) : nothing,
+      differenceTo(plain, release.content, t('afterwards')),
+      audience(release, grayName),
+    ],
+    calls: ({message}) => ({
+      method: 'POST',
+      path: `${PATH}/promote`,
+      params: {...entryKey(release), grayName, grayMd5: release.md5, casMd5: plain?.md5 ?? null, message},
+    }),
+  });
+}
+
+/** @param {GrayText} release */
+export function stop(release) {
+  const {grayName, content, type} = release;
+  propose({
+    ...about(release),
+    title: t('gray.stop'),
+    fields: [messageField()],
+    dangerous: true,
+    effect: () => [html`<p>${t(release.hasPlainText ? 'gray.stopEffect' : 'gray.stopOnly')}</p>`, reached(release)],
+    calls: ({message}) => ({
+      method: 'DELETE',
+      path: PATH,
+      params: {...entryKey(release), grayName, casMd5: release.md5, message},
+    }),
+    undo: () =>
+      put(release, {grayName, ...ruleOf(release), content, type, encryptedDataKey: dataKeyOf(release), casMd5: ABSENT}),
+  });
+}
