@@ -51,6 +51,7 @@ export function serviceHeading(service, detail, tab) {
   const links = [
     [t('instances'), to()],
     [t('whoCallsWhom'), to('graph')],
+    [t('traffic'), to('traffic')],
     [t('serviceSettings'), to('settings')],
   ];
   if (summary?.ephemeral === false) links.splice(2, 0, [t('healthChecks'), to('checks')]);

@@ -8,6 +8,7 @@ import {instanceTable, register} from '../parts/instances.js';
 import {overrideTable} from '../parts/overrides.js';
 import {noServiceChosen, serviceHeading} from '../parts/service-frame.js';
 import {createService, deleteService, settingsView} from '../parts/service-settings.js';
+import {trafficView} from '../parts/traffic.js';
 import {chosenService, listing, route} from '../route.js';
 import {t, term, time} from '../text.js';
 import {button, card, figures, filter, filters, icon, loaded, notice, permission} from '../ui.js';
@@ -15,7 +16,7 @@ import {button, card, figures, filter, filters, icon, loaded, notice, permission
 export function view() {
   const service = chosenService();
   if (!service) return noServiceChosen();
-  const tab = ['checks', 'settings'].find(each => each === route().params.tab);
+  const tab = ['checks', 'settings', 'traffic'].find(each => each === route().params.tab);
   const detail = watch('admin/ns/catalog/service', service, tab ? {} : listing());
 
   /** @param {ServiceDetail} data */
@@ -24,6 +25,7 @@ export function view() {
       !data.revision &&
       notice('plain', [t('noService'), button(t('createService'), () => createService(data.summary.service))]);
     if (!tab) return [outageNotice(data.summary) ?? (absent || nothing), instancesView(data)];
+    if (tab === 'traffic') return trafficView(data.summary.service);
     if (absent) return outageNotice(data.summary) ?? absent;
     return tab === 'checks' ? checksView(data.summary.service) : settingsView(data);
   }

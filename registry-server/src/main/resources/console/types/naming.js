@@ -24,7 +24,15 @@
  * @typedef {{service: Service, clusters: string, clientId: string, ip: string, application: string, agent: string,
  *   protocol: string, member: string, revision: number, sentRevision: number, acknowledgedRevision: number,
  *   behindSeconds?: number, holds?: boolean, clientIp?: string}} Consumer
- * @typedef {{id: string, addresses: string[], expiresAtMillis?: number}} Drain
+ * @typedef {{id: string, addresses: string[], expiresAtMillis?: number, network?: string, zone?: string}} Drain
+ * @typedef {{name: string, networks: string[]}} Zone
+ * @typedef {{namespaceId: string, groupName?: string, serviceName?: string, nearby: boolean, minInstances: number,
+ *   minPercent: number, warmUpSeconds: number}} TrafficRule
+ * @typedef {{name: string, instances: number, callable: number, weight: number, largeEnough: boolean,
+ *   spills: boolean}} ZoneSize
+ * @typedef {{rule?: TrafficRule, zoneCount: number, zones: ZoneSize[], unzoned: number, neededWeight: number,
+ *   warmingCount: number, warming: {ip: string, port: number, clusterName: string, weight: number,
+ *   shownWeight: number, percent: number, started: boolean}[]}} TrafficStatus
  * @typedef {{
  *   'admin/ns/catalog': Page<ServiceRow>,
  *   'admin/ns/catalog/service': ServiceDetail,
@@ -38,6 +46,9 @@
  *   'admin/ns/explain': {shown: boolean, reason: string, text: string, instance?: Instance},
  *   'admin/ns/drain/list': Page<Drain>,
  *   'admin/ns/drain/preview': {instances: number, services: number, emptiedCount: number, emptied: Service[]},
+ *   'admin/ns/zone/list': Zone[],
+ *   'admin/ns/traffic': {rule?: TrafficRule},
+ *   'admin/ns/traffic/status': TrafficStatus,
  *   'admin/ns/hold/list': Page<{held: number, endsInMillis: number}>,
  *   'admin/ns/override/list': Page<Override>,
  * }} Responses

@@ -146,6 +146,10 @@ final class AuditEntries {
             long atMillis, AuditEntry.Kind kind, Drain drain, @Nullable Origin origin, String cause) {
         String expiry =
                 drain.expiresAtMillis() == InstanceOverride.NEVER ? "" : " expiresAtMillis=" + drain.expiresAtMillis();
+        if (drain.isOfArea()) {
+            String area = drain.zone().isEmpty() ? " network=" + drain.network() : " zone=" + drain.zone();
+            return List.of(of(atMillis, kind, null, "", 0, "", origin, cause, "id=" + drain.id() + expiry + area, 0));
+        }
         List<AuditEntry> entries = new ArrayList<>();
         for (String ip : drain.ips()) {
             List<Integer> ports = drain.addresses().stream()

@@ -11,6 +11,8 @@ import io.registry.server.cli.naming.DrainCommand;
 import io.registry.server.cli.naming.InstanceCommand;
 import io.registry.server.cli.naming.InstancesCommand;
 import io.registry.server.cli.naming.ServicesCommand;
+import io.registry.server.cli.naming.TrafficCommands;
+import io.registry.server.cli.naming.ZoneCommand;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Subcommand;
@@ -49,6 +51,21 @@ public final class Commands {
                 row("enable", InstanceCommand.Enable.class),
                 row("drain", DrainCommand.Drain.class),
                 row("undrain", DrainCommand.Undrain.class),
+                group(
+                        "zone",
+                        "Names networks, so that calls can stay in their zone.",
+                        row("list", ZoneCommand.ListAll.class),
+                        row("put", ZoneCommand.Put.class),
+                        row("delete", ZoneCommand.Delete.class)),
+                group(
+                        "traffic",
+                        "Keeps calls in their zone, and warms new instances up.",
+                        row("list", TrafficCommands.ListAll.class),
+                        row("show", TrafficCommands.Show.class),
+                        row("set", TrafficCommands.SetRule.class),
+                        row("unset", TrafficCommands.UnsetRule.class),
+                        row("set-default", TrafficCommands.SetDefault.class),
+                        row("unset-default", TrafficCommands.UnsetDefault.class)),
                 group(
                         "config",
                         "Reads and writes configuration entries, singly or as a folder.",

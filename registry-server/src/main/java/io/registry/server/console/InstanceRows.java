@@ -229,7 +229,7 @@ final class InstanceRows {
 
     private State state(Instance shown, boolean lost) {
         if (!shown.enabled()) {
-            return local.services().drains().at(shown.ip(), shown.port()) == null ? State.DISABLED : State.DRAINED;
+            return local.services().drains().covers(shown) ? State.DRAINED : State.DISABLED;
         }
         if (lost) {
             return State.HELD;

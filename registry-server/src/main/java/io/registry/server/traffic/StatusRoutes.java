@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v3/admin/ns/traffic/status}: what the rule does to one service now, on this member. Not in Nacos. */
@@ -86,7 +87,11 @@ final class StatusRoutes {
         Traffic traffic = discovery.traffic();
         ServiceView view = Objects.requireNonNullElseGet(discovery.service(service), () -> ServiceView.absent(service));
         ZoneSizes sizes = view.zoneSizes(traffic.ruleInForce(service), discovery.zones());
-        SortedSet<String> zones = new TreeSet<>(sizes.zones());
+        // A zone whose instances are all drained has no size.
+        SortedSet<String> zones = view.instances().stream()
+                .map(discovery.zones()::of)
+                .filter(zone -> !zone.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
         zones.addAll(traffic.zones().keySet());
         Map<InstanceKey, Warming> warming = view.warming();
         return RecordJson.success(new TrafficStatus(

@@ -11,6 +11,7 @@ import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +85,66 @@ class NamingCommandsTest {
         assertThat(shell.ok("drain 127.61.0.3 --wait --for=1h")).contains(" until ");
         assertThat(shell.ok("undrain 127.61.0.3")).startsWith("ended");
         shell.ok("explain G1@@orders 127.61.0.3:80");
+    }
+
+    @Test
+    void zonesAndRulesAreSetShownAndRemoved() {
+        client.register("orders", "127.62.1.1", 80);
+        assertThat(shell.ok("zone put cli-east 127.62.1.0/24 fd00:62::/32")).contains("127.62.1.0/24,fd00:62::/32");
+        shell.ok("zone put cli-west 127.62.2.0/24");
+        assertThat(shell.ok("zone list")).contains("cli-west  127.62.2.0/24");
+        shell.ok("traffic set-default --nearby --min-instances 1 --warm-up 1h");
+        client.register("orders", "127.62.1.2", 80);
+
+        assertThat(shell.ok("traffic show G1@@orders").replaceAll(" +", " "))
+                .contains(
+                        "nearby from 1 instances and 70%, warm-up 3600s",
+                        "cli-east 1 1 1.0 large enough", "cli-west 0 0 0.0 spills", "127.62.1.2:80 0.1 1.0");
+        assertThat(shell.ok("traffic set G1@@orders")).isEqualTo("G1@@orders: all zones, no warm-up\n");
+        assertThat(shell.ok("traffic list").lines()).hasSize(3);
+        assertThat(shell.run("traffic set G1@@orders --nearby --min-percent 101")
+                        .is(2)
+                        .err())
+                .contains("minPercent", "101");
+        shell.run("traffic set G1@@orders --min-percent 50").is(2);
+
+        shell.ok("traffic unset G1@@orders");
+        shell.ok("traffic unset-default");
+        shell.run("traffic unset-default").is(1);
+        shell.ok("zone delete cli-east");
+        shell.ok("zone delete cli-west");
+        shell.run("zone delete cli-west").is(1);
+    }
+
+    @Test
+    void aDrainCoversANetworkOrAZoneAndFollowsItsNetworks() {
+        client.register("orders", "127.63.1.1", 80);
+        client.register("stock", NamingClient.instance("127.63.2.1", 80, "metadata", Map.of("zone", "cli-north")));
+
+        assertThat(shell.ok("drain 127.63.1.0/24")).startsWith("drained 127.63.1.0/24 (instances: 1, services: 1)");
+        client.register("later", "127.63.1.2", 80);
+        assertThat(List.of(state("orders"), state("later"), state("stock")))
+                .containsExactly("drained", "drained", "serving");
+        assertThat(shell.run("undrain 127.63.1.1").is(0).err()).contains("another drain of 127.63.1.1 stays");
+        shell.ok("undrain 127.63.1.0/24");
+
+        assertThat(shell.ok("drain --zone cli-north")).startsWith("drained zone cli-north (instances: 1, services: 1)");
+        assertThat(List.of(state("orders"), state("stock"))).containsExactly("serving", "drained");
+        shell.ok("zone put cli-north 127.63.1.0/24");
+        assertThat(state("orders")).isEqualTo("drained");
+        shell.ok("zone delete cli-north");
+        assertThat(state("orders")).isEqualTo("serving");
+        shell.ok("undrain --zone cli-north");
+        assertThat(state("stock")).isEqualTo("serving");
+
+        assertThat(shell.run("drain 127.63.1.0/33").is(2).err()).contains("network", "127.63.1.0/33", "10.0.0.0/8");
+        shell.run("drain --zone cli-north --wait").is(2);
+        shell.run("drain 127.63.1.1 --zone cli-north").is(2);
+        shell.run("drain").is(2);
+    }
+
+    private String state(String service) {
+        return shell.ok("instances G1@@" + service).lines().toList().get(1).split(" +", -1)[2];
     }
 
     @Test

@@ -125,6 +125,7 @@ class ConsoleIT extends BrowserSuite {
                     "services",
                     "service?serviceName=orders",
                     "service?serviceName=orders&tab=settings",
+                    "service?serviceName=orders&tab=traffic",
                     "service?serviceName=database&tab=checks",
                     "graph?serviceName=payments",
                     "consumers?serviceName=payments&ip=127.0.1.1&port=8080",

@@ -67,6 +67,40 @@ class NamingScreensIT extends BrowserSuite {
     }
 
     @Test
+    void zonesAndARuleAreSetAndAZoneIsDrained() throws IOException {
+        api.register("near", "127.47.1.1", "&ephemeral=false");
+        api.register("near", "127.47.2.1", "&ephemeral=false&metadata=zone%3Dwest");
+        tab.go("service?serviceName=near").click("Traffic").sees("No rule").click("Add zone");
+        field("Zone").fill("east");
+        field("Networks").fill("127.47.1.0/24");
+        tab.confirm().seesRow("east", "Too small").click("Set rule");
+        field("Nearby first").check();
+        field("Minimum instances").fill("1");
+        field("Warm-up (seconds)").fill("3600");
+        tab.checkAccessibility("en-traffic-rule");
+        tab.confirm().seesRow("east", "Serves alone");
+
+        api.register("near", "127.47.1.2", "&ephemeral=false");
+        tab.seesRow("127.47.1.2", "0.1 of 1").seesRow("west", "Spills").checkAccessibility("en-traffic");
+        tab.row("west").getByText("Drain").click();
+        tab.sees("Instances now: 1").confirm().seesRow("west", "Drained");
+        tab.go("address")
+                .seesRow("Zone west", "End drain")
+                .click("End drain")
+                .confirm()
+                .sees("No address is drained");
+        tab.go("address?ip=127.47.1.0/24")
+                .click("Drain")
+                .sees("Instances now: 2")
+                .confirm();
+        tab.seesRow("127.47.1.0/24", "End drain").click("End drain").confirm();
+        tab.go("service?serviceName=near&tab=traffic")
+                .click("Remove rule")
+                .confirm()
+                .sees("No rule");
+    }
+
+    @Test
     @Tag("long")
     void aServiceThatIsDownStaysListedUntilItIsDeleted() throws IOException {
         try (Application consumer = Application.connect(api, "shop", "127.46.0.2")) {

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v3/admin/ns/drain}: takes an address or a client out of traffic in all services. Not in Nacos. */
+/** {@code /v3/admin/ns/drain}: takes an address, a network, a zone or a client out of traffic in all services. Not in Nacos. */
 final class DrainRoutes {
 
     /** Longer than any id of a client or drain. */
@@ -40,7 +40,9 @@ final class DrainRoutes {
 
     private static final Map<String, Comparator<Drain>> COLUMNS = Map.of(
             "address",
-            Comparator.comparing(drain -> drain.addresses().get(0).toString()),
+            Comparator.comparing(drain -> drain.isOfArea()
+                    ? drain.network() + drain.zone()
+                    : drain.addresses().get(0).toString()),
             "expiry",
             Comparator.comparingLong(Drain::endMillis));
 
@@ -48,14 +50,23 @@ final class DrainRoutes {
     private static final Param<Integer> PORT = Param.integer("port", "Only this port of the address.");
     private static final Param<String> CLIENT =
             id("clientId", "Instead of ip: the addresses that this client has registered now.");
-    private static final ParamGroup<DrainOperator.Target> TARGET = ParamGroup.of(DrainRoutes::target, IP, PORT, CLIENT);
-    private static final Param<String> ID = id("id", "Instead of ip or clientId: the id of the drain.");
-    private static final Param<String> LISTED_IP = Param.text("ip", "Only drains of this address.");
+    private static final Param<String> NETWORK =
+            Param.text("network", "Instead of ip: a network, such as 10.1.0.0/16.");
+    private static final Param<String> ZONE = Param.text("zone", "Instead of ip: the instances of a zone.");
+    private static final ParamGroup<DrainOperator.Target> TARGET =
+            ParamGroup.of(DrainRoutes::target, IP, PORT, CLIENT, NETWORK, ZONE);
+    private static final Param<String> ID = id("id", "Instead of a target: the id of the drain.");
+    private static final Param<String> LISTED_IP =
+            Param.text("ip", "Only drains of this address, or of its networks or zone.");
     private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
     record DrainRow(
-            String id, List<String> addresses, @Nullable Long expiresAtMillis) {}
+            String id,
+            List<String> addresses,
+            @Nullable Long expiresAtMillis,
+            @Nullable String network,
+            @Nullable String zone) {}
 
     /** {@code emptied} names the first of the services that would have no instance left. */
     record DrainPreview(int instances, int services, int emptiedCount, List<EmptiedService> emptied) {}
@@ -83,7 +94,7 @@ final class DrainRoutes {
         // Only a client target needs a scan. The drain of an address must not wait behind those of others.
         Handler scanning = routes.limited(this::start);
         Handler start = call -> call.params().sent(CLIENT) == null ? start(call) : scanning.handle(call);
-        return Operation.of("Takes an address or a client out of traffic in all services.", start)
+        return Operation.of("Takes an address, a network, a zone or a client out of traffic in all services.", start)
                 .params(TARGET, Expiry.AT, Expiry.AFTER)
                 .returns(DrainRow.class);
     }
@@ -105,7 +116,7 @@ final class DrainRoutes {
         Params params = call.params();
         String id = params.get(ID);
         if (id != null) {
-            params.refuse("none beside id", IP, PORT, CLIENT);
+            params.refuse("none beside id", IP, PORT, CLIENT, NETWORK, ZONE);
         }
         Optional<Drain> removed =
                 call.await(drains.remove(id == null ? params.get(TARGET).id() : id));
@@ -140,7 +151,7 @@ final class DrainRoutes {
         String ip = params.get(LISTED_IP);
         SearchTerms search = params.get(SearchTerms.PARAM);
         List<Drain> found = drains.list().stream()
-                .filter(drain -> ip == null || drain.ips().contains(ip))
+                .filter(drain -> ip == null || drains.concerns(drain, ip))
                 .filter(drain -> search.match(drain.id(), drain.addresses().toString()))
                 .toList();
         return RecordJson.success(
@@ -150,7 +161,12 @@ final class DrainRoutes {
     private static DrainRow row(Drain drain) {
         List<String> addresses =
                 drain.addresses().stream().map(Drain.Address::toString).toList();
-        return new DrainRow(drain.id(), addresses, Expiry.orNull(drain.expiresAtMillis()));
+        return new DrainRow(
+                drain.id(),
+                addresses,
+                Expiry.orNull(drain.expiresAtMillis()),
+                drain.network().isEmpty() ? null : drain.network(),
+                drain.zone().isEmpty() ? null : drain.zone());
     }
 
     private static DrainOperator.Target target(Params params) {
@@ -162,8 +178,18 @@ final class DrainRoutes {
                 InstanceParams.CLUSTER);
         String client = params.get(CLIENT);
         if (client != null) {
-            params.refuse("none beside clientId", IP, PORT);
+            params.refuse("none beside clientId", IP, PORT, NETWORK, ZONE);
             return new DrainOperator.OfClient(client);
+        }
+        String network = params.get(NETWORK);
+        if (network != null) {
+            params.refuse("none beside network", IP, PORT, ZONE);
+            return new DrainOperator.OfNetwork(network);
+        }
+        String zone = params.get(ZONE);
+        if (zone != null) {
+            params.refuse("none beside zone", IP, PORT);
+            return new DrainOperator.OfZone(zone);
         }
         String ip = params.get(IP.required("Required parameter 'ip' or 'clientId' is not present"));
         return new DrainOperator.OfAddress(new Drain.Address(ip, params.get(PORT.orElse(Drain.Address.ALL_PORTS))));

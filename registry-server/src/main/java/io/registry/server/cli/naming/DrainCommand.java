@@ -16,6 +16,9 @@ import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,9 +29,16 @@ import tools.jackson.databind.JsonNode;
 public abstract class DrainCommand implements Subcommand {
 
     private static final String PATH = ServiceCommand.PATH + "drain";
+    private static final Pattern NETWORK = Pattern.compile("[\\p{XDigit}.:]+/\\d+");
 
-    @Parameters(paramLabel = "ADDRESS", description = "HOST or HOST:PORT, as it is registered.")
-    String target = "";
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "ADDRESS",
+            description = "HOST or HOST:PORT as it is registered, or a network such as 10.1.0.0/16.")
+    private String address = "";
+
+    @Option(names = "--zone", paramLabel = "ZONE", description = "A zone, instead of an address.")
+    private String zone = "";
 
     @Mixin
     Format format = new Format();
@@ -36,9 +46,30 @@ public abstract class DrainCommand implements Subcommand {
     @Mixin
     ServerOptions options = new ServerOptions();
 
+    /** {@code host} is null for a network or a zone. */
+    record Target(
+            String name,
+            Map<String, String> params,
+            @Nullable String host) {}
+
+    final Target target() throws UsageError {
+        if (address.isEmpty() == zone.isEmpty()) {
+            throw new UsageError(
+                    "ADDRESS and --zone: " + (zone.isEmpty() ? "missing" : "both given") + " (expected: one of them)");
+        }
+        if (!zone.isEmpty()) {
+            return new Target("zone " + zone, Map.of("zone", zone), null);
+        }
+        if (NETWORK.matcher(address).matches()) {
+            return new Target(address, Map.of("network", address), null);
+        }
+        Address parsed = Address.parse(address, false);
+        return new Target(parsed.toString(), parsed.params(), parsed.ip());
+    }
+
     @Command(
             description = {
-                "Takes a host out of traffic, in all services and namespaces.",
+                "Takes a host, a network or a zone out of traffic, in all services and namespaces.",
                 "Exits with 1 if the wait times out, or a dry run finds a service that would be emptied."
             })
     public static final class Drain extends DrainCommand {
@@ -63,16 +94,19 @@ public abstract class DrainCommand implements Subcommand {
                 throw new UsageError("--timeout: has no effect (expected: only with --wait)");
             }
             Duration waitMax = Durations.parse("--timeout", timeout.isEmpty() ? "60s" : timeout);
-            Address address = Address.parse(target, false);
-            Call call = Call.of("PUT", PATH).with(address.params());
+            Target target = target();
+            if (waits && target.host() == null) {
+                throw new UsageError("--wait: not for a network or a zone (expected: only with a host)");
+            }
+            Call call = Call.of("PUT", PATH).with(target.params());
             call = life.isEmpty()
                     ? call
                     : call.with(
                             "expiresAfterSeconds",
                             Durations.parse("--for", life).toSeconds());
             RemoteServer server = options.connect(terminal);
-            JsonNode preview = server.call(Call.get(PATH + "/preview").with(address.params()));
-            String affected = address + " (instances: " + Json.required(preview, "instances") + ", services: "
+            JsonNode preview = server.call(Call.get(PATH + "/preview").with(target.params()));
+            String affected = target.name() + " (instances: " + Json.required(preview, "instances") + ", services: "
                     + Json.text(preview, "services") + ")";
             for (JsonNode service : preview.path("emptied")) {
                 terminal.note(Json.text(service, "groupName") + ServiceKey.SEPARATOR + Json.text(service, "serviceName")
@@ -95,18 +129,18 @@ public abstract class DrainCommand implements Subcommand {
             if (!waits) {
                 return 0;
             }
-            String obstacle = await(terminal, server, address, waitMax);
+            String obstacle = await(terminal, server, target, waitMax);
             terminal.note(obstacle.isEmpty() ? "no subscriber has it" : "timed out, and it stays drained: " + obstacle);
             return obstacle.isEmpty() ? 0 : 1;
         }
 
         /** Returns what is still in the way, or the empty text. */
-        private static String await(Terminal terminal, RemoteServer server, Address address, Duration max)
+        private static String await(Terminal terminal, RemoteServer server, Target target, Duration max)
                 throws RemoteException, InterruptedException {
             long start = terminal.nanos();
             try (Progress progress = new Progress(terminal, "waiting")) {
                 while (true) {
-                    String obstacle = obstacle(server, address);
+                    String obstacle = obstacle(server, target);
                     if (obstacle.isEmpty()
                             || max.minusNanos(terminal.nanos() - start).isNegative()) {
                         return obstacle;
@@ -117,11 +151,11 @@ public abstract class DrainCommand implements Subcommand {
             }
         }
 
-        private static String obstacle(RemoteServer server, Address address)
+        private static String obstacle(RemoteServer server, Target target)
                 throws RemoteException, InterruptedException {
             try {
                 JsonNode answer = server.envelope(Call.get(ServiceCommand.PATH + "consumers")
-                        .with(address.params())
+                        .with(target.params())
                         .with("pageSize", 1));
                 JsonNode page = answer.at("/data/consumers");
                 String count = Json.required(page, "totalCount");
@@ -147,18 +181,20 @@ public abstract class DrainCommand implements Subcommand {
     public static final class Undrain extends DrainCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            Address address = Address.parse(target, false);
+            Target target = target();
+            String host = target.host();
             RemoteServer server = options.connect(terminal);
-            int drains = server.call(Call.get(PATH + "/list").with("ip", address.ip()))
+            Call list = Call.get(PATH + "/list");
+            int drains = server.call(host == null ? list : list.with("ip", host))
                     .path("totalCount")
                     .asInt(0);
-            JsonNode ended = server.call(Call.of("DELETE", PATH).with(address.params()));
+            JsonNode ended = server.call(Call.of("DELETE", PATH).with(target.params()));
             format.print(
                     terminal,
                     ended,
-                    (ended.asBoolean(false) ? "ended the drain of " : "there is no drain of ") + address);
-            if (drains > (ended.asBoolean(false) ? 1 : 0)) {
-                terminal.note("another drain of " + address.ip() + " stays in force");
+                    (ended.asBoolean(false) ? "ended the drain of " : "there is no drain of ") + target.name());
+            if (host != null && drains > (ended.asBoolean(false) ? 1 : 0)) {
+                terminal.note("another drain of " + host + " stays in force");
             }
             return 0;
         }

@@ -80,10 +80,15 @@ public abstract class InstanceCommand extends ServiceCommand {
         @Option(names = "--consumer", paramLabel = "NAME", description = "An application, IP address or client id.")
         private String consumer = "";
 
+        @Option(names = "--zone", paramLabel = "ZONE", description = "The consumer's zone, if not that of its address.")
+        private String zone = "";
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             JsonNode answer = options.connect(terminal)
-                    .call(aboutInstance(terminal, "GET", "explain").with("consumer", consumer));
+                    .call(aboutInstance(terminal, "GET", "explain")
+                            .with("consumer", consumer)
+                            .with("zone", zone));
             format.print(terminal, answer, Json.required(answer, "text"));
             return answer.path("shown").asBoolean(false) ? 0 : 1;
         }

@@ -43,7 +43,7 @@ public final class DrainOperator {
         /** Returns the id of this target's drain. */
         String id();
 
-        List<Drain.Address> resolve(ClientCatalog clients);
+        Drain resolve(ClientCatalog clients, long expiresAtMillis);
     }
 
     /** A host or one of its ports. */
@@ -60,8 +60,42 @@ public final class DrainOperator {
         }
 
         @Override
-        public List<Drain.Address> resolve(ClientCatalog clients) {
-            return List.of(address);
+        public Drain resolve(ClientCatalog clients, long expiresAtMillis) {
+            return new Drain(id(), List.of(address), expiresAtMillis);
+        }
+    }
+
+    /** All addresses of a network, such as {@code 10.1.0.0/16}. */
+    public record OfNetwork(String network) implements Target {
+        public OfNetwork {
+            TrafficOperator.checkNetwork("network", network);
+        }
+
+        @Override
+        public String id() {
+            return "network:" + network;
+        }
+
+        @Override
+        public Drain resolve(ClientCatalog clients, long expiresAtMillis) {
+            return new Drain(id(), List.of(), expiresAtMillis, network, "");
+        }
+    }
+
+    /** The instances of a zone, by their metadata or address. The zone need not have networks. */
+    public record OfZone(String zone) implements Target {
+        public OfZone {
+            TrafficOperator.checkZoneName("zone", zone);
+        }
+
+        @Override
+        public String id() {
+            return "zone:" + zone;
+        }
+
+        @Override
+        public Drain resolve(ClientCatalog clients, long expiresAtMillis) {
+            return new Drain(id(), List.of(), expiresAtMillis, "", zone);
         }
     }
 
@@ -73,7 +107,7 @@ public final class DrainOperator {
         }
 
         @Override
-        public List<Drain.Address> resolve(ClientCatalog clients) {
+        public Drain resolve(ClientCatalog clients, long expiresAtMillis) {
             List<Drain.Address> addresses = clients.publishedBy(client).stream()
                     .map(ClientCatalog.Published::instance)
                     .map(instance -> new Drain.Address(instance.ip(), instance.port()))
@@ -86,7 +120,7 @@ public final class DrainOperator {
                         "addresses of client " + client + ": " + addresses.size() + " (expected: at most "
                                 + CLIENT_ADDRESSES_MAX + "; drain by ip instead)");
             }
-            return addresses;
+            return new Drain(id(), addresses, expiresAtMillis);
         }
     }
 
@@ -117,15 +151,17 @@ public final class DrainOperator {
     }
 
     public Preview preview(Target target) {
-        Drains drain = new Drains(List.of(new Drain(target.id(), target.resolve(clients), InstanceOverride.NEVER)));
+        Drains drain = new Drains(List.of(target.resolve(clients, InstanceOverride.NEVER)), services.zones());
         int instances = 0;
         int affected = 0;
         int emptiedCount = 0;
         List<ServiceKey> emptied = new ArrayList<>();
-        for (ServiceKey key : services.servicesWith(drain::covers)) {
+        // An override can move an instance into a zone, so there its registration does not tell.
+        for (ServiceKey key : services.servicesWith(target instanceof OfZone ? instance -> true : drain::covers)) {
             List<Instance> all = services.viewOrAbsent(key).instances();
-            instances += (int) all.stream().filter(drain::covers).count();
-            affected++;
+            int covered = (int) all.stream().filter(drain::covers).count();
+            instances += covered;
+            affected += Math.min(covered, 1);
             List<Instance> usable =
                     all.stream().filter(ServiceView::takesTraffic).toList();
             if (!usable.isEmpty() && usable.stream().allMatch(drain::covers)) {
@@ -145,16 +181,17 @@ public final class DrainOperator {
      * @throws RegistryException {@code INSTANCE_NOT_FOUND} if a client publishes nothing; {@code OVER_LIMIT}
      */
     public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
-        List<Drain.Address> resolved = target.resolve(clients);
-        return log.whenCurrent(() -> start(target.id(), resolved, expiresAtMillis));
+        Drain resolved = target.resolve(clients, expiresAtMillis);
+        return log.whenCurrent(() -> start(resolved));
     }
 
-    private CompletionStage<Drain> start(String id, List<Drain.Address> resolved, long expiresAtMillis) {
+    private CompletionStage<Drain> start(Drain resolved) {
         // Extending a client's drain must not release the addresses that it has stopped publishing.
-        Set<Drain.Address> addresses = new LinkedHashSet<>(resolved);
-        find(id).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
-        Drain drain = new Drain(id, List.copyOf(addresses), expiresAtMillis);
-        int added = drain.addresses().size();
+        Set<Drain.Address> addresses = new LinkedHashSet<>(resolved.addresses());
+        find(resolved.id()).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
+        Drain drain = new Drain(
+                resolved.id(), List.copyOf(addresses), resolved.expiresAtMillis(), resolved.network(), resolved.zone());
+        int added = size(drain);
         if (added == 0) {
             throw new RegistryException(
                     ErrorCode.INSTANCE_NOT_FOUND,
@@ -168,7 +205,7 @@ public final class DrainOperator {
         }
         int others = list().stream()
                 .filter(each -> !each.id().equals(drain.id()))
-                .mapToInt(each -> each.addresses().size())
+                .mapToInt(DrainOperator::size)
                 .sum();
         if (others + added > ADDRESSES_MAX) {
             throw new RegistryException(
@@ -177,6 +214,10 @@ public final class DrainOperator {
                             + ")");
         }
         return log.propose(new PersistentCommand.PutDrain(drain)).thenApply(done -> drain);
+    }
+
+    private static int size(Drain drain) {
+        return drain.isOfArea() ? 1 : drain.addresses().size();
     }
 
     /** Removes a drain and returns it, if it was in force. */
@@ -193,6 +234,11 @@ public final class DrainOperator {
     /** Returns the drains in force, ordered by id. */
     public List<Drain> list() {
         return services.drains().all();
+    }
+
+    /** Returns whether a drain names a host, or a network or zone that its address is in. */
+    public boolean concerns(Drain drain, String ip) {
+        return new Drains(List.of(drain), services.zones()).concerns(ip);
     }
 
     private Optional<Drain> find(String id) {

@@ -51,17 +51,13 @@ public final class TrafficOperator {
 
     /** Creates a zone, or replaces its networks. */
     public CompletionStage<@Nullable Void> putZone(Zone zone) {
-        check(
-                ZONE_NAME.matcher(zone.name()).matches(),
-                "name",
-                zone.name(),
-                "1 to 64 letters, digits and . _ : -, the first a letter or digit");
+        checkZoneName("name", zone.name());
         check(
                 !zone.networks().isEmpty() && zone.networks().size() <= NETWORKS_MAX,
                 "networks",
                 zone.networks().size() + " networks",
                 "1 to " + NETWORKS_MAX);
-        zone.networks().forEach(TrafficOperator::checkNetwork);
+        zone.networks().forEach(network -> checkNetwork("networks", network));
         return log.whenCurrent(() -> {
             TreePMap<String, Zone> others = store.state().traffic().zones().minus(zone.name());
             checkRoom("zones", others.size(), ZONES_MAX);
@@ -74,12 +70,20 @@ public final class TrafficOperator {
         });
     }
 
-    private static void checkNetwork(String network) {
+    static void checkZoneName(String parameter, String name) {
+        check(
+                ZONE_NAME.matcher(name).matches(),
+                parameter,
+                name,
+                "1 to 64 letters, digits and . _ : -, the first a letter or digit");
+    }
+
+    static void checkNetwork(String parameter, String network) {
         try {
-            check(network.length() <= Names.IP_MAX, "networks", network, NETWORK);
+            check(network.length() <= Names.IP_MAX, parameter, network, NETWORK);
             IpNetworks.of(List.of(network));
         } catch (IllegalArgumentException e) {
-            throw refusal("networks", network, NETWORK);
+            throw refusal(parameter, network, NETWORK);
         }
     }
 

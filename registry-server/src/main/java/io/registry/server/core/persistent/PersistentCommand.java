@@ -860,7 +860,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return FeatureLevel.CONFIGURATION;
+            return drain.isOfArea() ? FeatureLevel.TRAFFIC : FeatureLevel.CONFIGURATION;
         }
     }
 

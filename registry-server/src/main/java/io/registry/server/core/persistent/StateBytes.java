@@ -160,7 +160,7 @@ public final class StateBytes {
     }
 
     public static long drain(Drain drain) {
-        long bytes = ENTRY + OBJECT + text(drain.id());
+        long bytes = ENTRY + OBJECT + text(drain.id()) + (drain.isOfArea() ? text(drain.network() + drain.zone()) : 0);
         for (Drain.Address address : drain.addresses()) {
             bytes += OBJECT + text(address.ip());
         }

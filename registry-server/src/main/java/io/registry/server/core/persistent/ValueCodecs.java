@@ -509,6 +509,8 @@ public final class ValueCodecs {
                 .addAllAddresses(
                         drain.addresses().stream().map(ValueCodecs::toMessage).toList())
                 .setExpiresAtMillis(drain.expiresAtMillis())
+                .setNetwork(drain.network())
+                .setZone(drain.zone())
                 .build();
     }
 
@@ -516,7 +518,9 @@ public final class ValueCodecs {
         return new Drain(
                 drain.getId(),
                 drain.getAddressesList().stream().map(ValueCodecs::fromMessage).toList(),
-                drain.getExpiresAtMillis());
+                drain.getExpiresAtMillis(),
+                drain.getNetwork(),
+                drain.getZone());
     }
 
     private static PersistentProto.Address toMessage(Drain.Address address) {

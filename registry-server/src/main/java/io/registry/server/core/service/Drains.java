@@ -2,21 +2,37 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.Zone;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable set of drains, indexed by address. */
 public final class Drains {
 
-    static final Drains NONE = new Drains(List.of());
+    static final Drains NONE = new Drains(List.of(), Zones.NONE);
 
     private final List<Drain> all;
     private final Map<String, Map<Integer, Drain>> byIpAndPort = new HashMap<>();
+    private final Set<String> drainedZones;
+    private final Zones zones;
 
-    public Drains(List<Drain> drains) {
+    /** Each drained network, under the id of its drain. */
+    private final Zones networks;
+
+    /** {@code zones} says which zone an instance is in. */
+    public Drains(List<Drain> drains, Zones zones) {
         all = List.copyOf(drains);
+        this.zones = zones;
+        drainedZones =
+                all.stream().map(Drain::zone).filter(zone -> !zone.isEmpty()).collect(Collectors.toSet());
+        networks = new Zones(all.stream()
+                .filter(drain -> !drain.network().isEmpty())
+                .map(drain -> new Zone(drain.id(), List.of(drain.network())))
+                .toList());
         for (Drain drain : all) {
             for (Drain.Address address : drain.addresses()) {
                 byIpAndPort
@@ -30,7 +46,7 @@ public final class Drains {
         return all;
     }
 
-    /** Returns the drain that covers an address, or null. Of several, returns the one that ends last. */
+    /** Returns the drain that names an address, or null. Of several, returns the one that ends last. */
     public @Nullable Drain at(String ip, int port) {
         Map<Integer, Drain> byPort = byIpAndPort.get(ip);
         if (byPort == null) {
@@ -44,8 +60,23 @@ public final class Drains {
         return exact == null ? host : later(host, exact);
     }
 
+    /** Takes the instance with its overrides, since those can change its zone. */
     public boolean covers(Instance instance) {
-        return !all.isEmpty() && at(instance.ip(), instance.port()) != null;
+        return !all.isEmpty()
+                && (at(instance.ip(), instance.port()) != null
+                        || !networks.ofAddress(instance).isEmpty()
+                        || !drainedZones.isEmpty() && drainedZones.contains(zones.of(instance)));
+    }
+
+    /** Returns whether a drain names a host, or a network or zone that its address is in. */
+    public boolean concerns(String ip) {
+        return byIpAndPort.containsKey(ip) || networks.at(ip) != null || drainedZones.contains(zones.at(ip));
+    }
+
+    /** Returns whether this is the index of these drains and zones. */
+    @SuppressWarnings("ReferenceEquality") // zones are compared by identity
+    boolean isOf(List<Drain> drains, Zones present) {
+        return all.equals(drains) && (drainedZones.isEmpty() || zones == present);
     }
 
     private static Drain later(Drain first, Drain second) {

@@ -497,6 +497,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         }
         if (!stored.zones().equals(traffic.zones())) {
             zones = new Zones(stored.zones().values());
+            refreshDrains();
         }
         traffic = stored;
         for (ServiceEntry entry : inOrder.values()) {
@@ -515,14 +516,14 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         List<Drain> live =
                 stored.values().stream().filter(drain -> !drain.isExpired(now)).toList();
         Drains before = drains;
-        boolean changed = !live.equals(before.all());
+        boolean changed = !before.isOf(live, zones);
         if (changed) {
-            Drains after = new Drains(live);
+            Drains after = new Drains(live, zones);
             drains = after;
             Predicate<Instance> affected = instance -> before.covers(instance) != after.covers(instance);
             for (ServiceEntry entry : inOrder.values()) {
                 ServiceState state = entry.state();
-                if (state.anyMatch(affected)) {
+                if (state.anyMatch(instance -> affected.test(state.stored().withOverrides(instance)))) {
                     publish(entry, state.withDrains(++revision, after));
                 } else {
                     entry.publish(state.withDrains(state.revision(), after));

@@ -248,6 +248,16 @@ class PersistentFormatTest {
     }
 
     @Test
+    void theDrainOfAnAreaKeepsItsBytesAndNeedsItsLevel() throws IOException {
+        var drain = new PersistentCommand.PutDrain(new Drain("d", List.of(), 1, "127.0.1.0/24", "east"));
+
+        byte[] bytes = Golden.verified("command.PutDrain.level10", CommandCodec.encode(drain));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(drain);
+        assertThat(drain.featureLevel()).isEqualTo(10);
+    }
+
+    @Test
     void importMarksKeepTheirBytesAndNeedTheirLevel() throws IOException {
         PersistentStore store = new PersistentStore();
         store.apply(MARK);

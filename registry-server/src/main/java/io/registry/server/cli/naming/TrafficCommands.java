@@ -1,0 +1,205 @@
+package io.registry.server.cli.naming;
+
+import io.registry.api.model.ServiceKey;
+import io.registry.server.cli.shell.Durations;
+import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.NamespaceOption;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.cli.shell.Subcommand;
+import io.registry.server.cli.shell.Table;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** Shows and sets traffic rules: those of services, and the default of a namespace. */
+public final class TrafficCommands {
+
+    private static final String PATH = "traffic";
+
+    private TrafficCommands() {}
+
+    /** What is left out gets the server's default. */
+    static final class RuleOptions {
+
+        @Option(names = "--nearby", description = "Shows a consumer its own zone while that is large enough.")
+        private boolean nearby;
+
+        @Option(names = "--min-instances", paramLabel = "N", description = "That a zone needs. Default: 2.")
+        private String minInstances = "";
+
+        @Option(
+                names = "--min-percent",
+                paramLabel = "N",
+                description = "Of the zones' mean weight that it needs. Default: 70.")
+        private String minPercent = "";
+
+        @Option(
+                names = "--warm-up",
+                paramLabel = "TIME",
+                description = "Until a new instance has its full weight, such as 2m.")
+        private String warmUp = "";
+
+        Call addTo(Call call) throws UsageError {
+            if (!nearby && !(minInstances + minPercent).isEmpty()) {
+                throw new UsageError("--min-instances, --min-percent: have no effect (expected: only with --nearby)");
+            }
+            return call.with("nearby", nearby)
+                    .with("minInstances", minInstances)
+                    .with("minPercent", minPercent)
+                    .with(
+                            "warmUpSeconds",
+                            warmUp.isEmpty()
+                                    ? 0
+                                    : Durations.parse("--warm-up", warmUp).toSeconds());
+        }
+    }
+
+    private static String scope(JsonNode rule) {
+        return rule.has("serviceName")
+                ? Json.text(rule, "groupName") + ServiceKey.SEPARATOR + Json.text(rule, "serviceName")
+                : "default of " + Json.text(rule, "namespaceId");
+    }
+
+    private static String effect(JsonNode rule) {
+        long seconds = rule.path("warmUpSeconds").asLong(0);
+        return (rule.path("nearby").asBoolean(false)
+                        ? "nearby from " + Json.text(rule, "minInstances") + " instances and "
+                                + Json.text(rule, "minPercent") + "%"
+                        : "all zones")
+                + (seconds == 0 ? ", no warm-up" : ", warm-up " + seconds + "s");
+    }
+
+    private static int printSet(Terminal terminal, Format format, JsonNode rule) {
+        format.print(terminal, rule, scope(rule) + ": " + effect(rule));
+        return 0;
+    }
+
+    private static int printUnset(Terminal terminal, Format format, JsonNode removed) {
+        format.print(terminal, removed, removed.asBoolean(false) ? "removed the rule" : "there is no such rule");
+        return removed.asBoolean(false) ? 0 : 1;
+    }
+
+    @Command(description = "Shows a service's rule, its zones, and the instances that warm up.")
+    public static final class Show extends ServiceCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            JsonNode status = options.connect(terminal).call(about(terminal, "GET", TrafficCommands.PATH + "/status"));
+            JsonNode rule = status.path("rule");
+            format.print(terminal, status, rule.isObject() ? scope(rule) + ": " + effect(rule) : "no rule");
+            if (format.isJson()) {
+                return 0;
+            }
+            printIfAny(
+                    terminal,
+                    status.path("zones"),
+                    new Table()
+                            .column("ZONE", "/name")
+                            .column("INSTANCES", "/instances")
+                            .column("SERVING", "/callable")
+                            .column("WEIGHT", "/weight")
+                            .column("STATE", Show::state));
+            if (status.path("unzoned").asInt(0) > 0) {
+                terminal.print(
+                        "instances without a zone, which all consumers are shown: " + Json.text(status, "unzoned"));
+            }
+            printIfAny(
+                    terminal,
+                    status.path("warming"),
+                    new Table()
+                            .column("WARMING", row -> Address.of(row).toString())
+                            .column("SHOWN", "/shownWeight")
+                            .column("WEIGHT", "/weight"));
+            return 0;
+        }
+
+        private static String state(JsonNode zone) {
+            return zone.path("spills").asBoolean(false)
+                    ? "spills"
+                    : zone.path("largeEnough").asBoolean(false) ? "large enough" : "too small";
+        }
+
+        private void printIfAny(Terminal terminal, JsonNode rows, Table table) {
+            if (!rows.isEmpty()) {
+                format.print(terminal, rows.values(), table);
+            }
+        }
+    }
+
+    @Command(description = "Replaces the rule of a service. Without options, it is exempt from the default.")
+    public static final class SetRule extends ServiceCommand {
+
+        @Mixin
+        private RuleOptions rule = new RuleOptions();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Call call = rule.addTo(about(terminal, "PUT", TrafficCommands.PATH));
+            return printSet(terminal, format, options.connect(terminal).call(call));
+        }
+    }
+
+    @Command(description = "Removes the rule of a service. Exits with 1 if there is none.")
+    public static final class UnsetRule extends ServiceCommand {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            return printUnset(
+                    terminal, format, options.connect(terminal).call(about(terminal, "DELETE", TrafficCommands.PATH)));
+        }
+    }
+
+    abstract static class OfNamespace implements Subcommand {
+
+        @Mixin
+        Format format = new Format();
+
+        @Mixin
+        NamespaceOption namespace = new NamespaceOption();
+
+        @Mixin
+        ServerOptions options = new ServerOptions();
+
+        final Call about(Terminal terminal, String method, String path) {
+            return Call.of(method, ServiceCommand.PATH + path).with("namespaceId", namespace.get(terminal));
+        }
+    }
+
+    @Command(description = "Lists the rules of a namespace.")
+    public static final class ListAll extends OfNamespace {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            format.print(
+                    terminal,
+                    options.connect(terminal)
+                            .list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope),
+                    new Table().column("SERVICE", TrafficCommands::scope).column("RULE", TrafficCommands::effect));
+            return 0;
+        }
+    }
+
+    @Command(description = "Replaces the rule for the services of a namespace that have none.")
+    public static final class SetDefault extends OfNamespace {
+
+        @Mixin
+        private RuleOptions rule = new RuleOptions();
+
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Call call = rule.addTo(about(terminal, "PUT", PATH));
+            return printSet(terminal, format, options.connect(terminal).call(call));
+        }
+    }
+
+    @Command(description = "Removes the default rule of a namespace. Exits with 1 if there is none.")
+    public static final class UnsetDefault extends OfNamespace {
+        @Override
+        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            return printUnset(terminal, format, options.connect(terminal).call(about(terminal, "DELETE", PATH)));
+        }
+    }
+}

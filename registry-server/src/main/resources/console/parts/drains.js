@@ -1,0 +1,116 @@
+// Lists, begins and ends drains.
+/** @import {Call, Page, Params, Responses} from '../types.js' */
+/** @import {Drain} from '../types/naming.js' */
+import {announce, expiryField, propose} from '../action.js';
+import {get} from '../api.js';
+import {html, nothing} from '../lit.js';
+import {link} from '../route.js';
+import {t, time} from '../text.js';
+import {button, failed, notice, pager, permission, serviceLink, table} from '../ui.js';
+
+const PATH = 'admin/ns/drain';
+
+/** @param {Page<Drain>} page */
+export function drainTable(page) {
+  return [
+    table(
+      page.pageItems,
+      [
+        {
+          title: t('address'),
+          sort: 'address',
+          cell: row =>
+            row.zone
+              ? nameOf(row)
+              : html`<a href=${link('address', row.network ? {ip: row.network} : targetOf(row))}>${nameOf(row)}</a>`,
+        },
+        {
+          title: t('expires'),
+          sort: 'expiry',
+          cell: row => (row.expiresAtMillis ? time(row.expiresAtMillis) : t('never')),
+        },
+        {title: t('actions'), kind: 'actions', cell: row => button(t('endDrain'), () => endDrain(row))},
+      ],
+      {empty: t('noDrains'), prefix: 'extra.'},
+    ),
+    pager(page, 'extra.pageNo'),
+  ];
+}
+
+/** @param {Drain} drain */
+const nameOf = ({addresses, network, zone}) => (zone ? t('zoneNamed', zone) : (network ?? addresses.join(' ')));
+
+/** Other ids are `client:ID`, `host:IP` or `address:IP:PORT`. @param {Drain} drain @returns {Params} */
+function targetOf({id, network, zone}) {
+  if (network ?? zone) return {network, zone};
+  const rest = id.slice(id.indexOf(':') + 1);
+  if (id.startsWith('client:')) return {clientId: rest};
+  const colon = rest.lastIndexOf(':');
+  return id.startsWith('host:') ? {ip: rest} : {ip: rest.slice(0, colon), port: rest.slice(colon + 1)};
+}
+
+/** Reads the drain of exactly this target. @param {Params} target */
+async function current({clientId, ip, port, network, zone}) {
+  const ofAddress = port ? `address:${ip}:${Number(port)}` : `host:${ip}`;
+  const [kind, name] = Object.entries({client: clientId, network, zone}).find(([, value]) => value) ?? [];
+  const id = kind ? `${kind}:${name}` : ofAddress;
+  const {data, failure} = await get('admin/ns/drain/list', {search: id});
+  return {data: data?.pageItems.find(each => each.id === id), failure};
+}
+
+/** @param {string} subject @param {Params} target */
+export async function drain(subject, target) {
+  const [{data, failure}, {data: earlier}] = await Promise.all([
+    get('admin/ns/drain/preview', target),
+    current(target),
+  ]);
+  if (!data) return announce(failure && failed(failure, permission('discover')));
+  const replaces =
+    earlier && notice('warn', t('replacesDrain', earlier.expiresAtMillis ? time(earlier.expiresAtMillis) : t('never')));
+  propose({
+    title: t('drain'),
+    subject,
+    need: permission('operate'),
+    dangerous: true,
+    fields: [expiryField()],
+    effect: () => [replaces, data.instances ? preview(data) : notice('warn', t('nothingThere'))],
+    calls: values => ({method: 'PUT', path: PATH, params: {...target, ...values}}),
+    guard: {seen: earlier, read: () => current(target)},
+    undo: () => restore(target, earlier),
+  });
+}
+
+/** A drain replaces an earlier one of its target. @param {Params} target @param {Drain} [earlier] @returns {Call} */
+function restore(target, earlier) {
+  return {
+    method: earlier ? 'PUT' : 'DELETE',
+    path: PATH,
+    params: {...target, expiresAtMillis: earlier?.expiresAtMillis},
+  };
+}
+
+/** @param {Responses['admin/ns/drain/preview']} preview */
+function preview({instances, services, emptiedCount, emptied}) {
+  const list = html`<div>
+    <strong>${t('emptied', emptiedCount)}</strong>
+    <ul>
+      ${emptied.map(service => html`<li>${serviceLink(service)}</li>`)}
+    </ul>
+    ${emptiedCount > emptied.length ? t('andMore', emptiedCount - emptied.length) : nothing} ${t('emptyProtection')}
+  </div>`;
+  return html`<p>${t('drainEffect', instances, services)}</p>
+    ${emptiedCount ? notice('bad', list) : notice('good', t('noneEmptied'))}`;
+}
+
+/** @param {Drain} drain */
+export function endDrain(drain) {
+  propose({
+    title: t('endDrain'),
+    subject: nameOf(drain),
+    need: permission('operate'),
+    effect: () => t('endDrainEffect'),
+    calls: () => ({method: 'DELETE', path: PATH, params: {id: drain.id}}),
+    guard: {seen: drain, read: () => current(targetOf(drain))},
+    undo: () => restore(targetOf(drain), drain),
+  });
+}
