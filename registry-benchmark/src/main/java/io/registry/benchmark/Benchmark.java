@@ -143,7 +143,9 @@ public final class Benchmark implements Callable<Integer> {
         try {
             options.check(spec.commandLine().getParseResult()::hasMatchedOption);
             servers = servers();
-            clientOptions.check(servers.stream().map(Server::name).toList());
+            List<String> names = servers.stream().map(Server::name).toList();
+            clientOptions.check(names);
+            ClientOptions.checkNames("--nearby", options.nearby, names);
             processes = namedProcesses(servers);
             checkFileLimit(options.connectionsMax(servers.size()));
         } catch (IllegalArgumentException e) {

@@ -31,9 +31,13 @@ final class ClientOptions {
         Set<String> withoutCredentials = new HashSet<>(servers);
         check("--login", logins, "[^:]+:.*", "USER:PASSWORD", withoutCredentials);
         check("--token", tokens, "\\p{Graph}+", "TOKEN", withoutCredentials);
-        for (String name : uncompressed) {
+        checkNames("--no-gzip", uncompressed, servers);
+    }
+
+    static void checkNames(String option, List<String> names, List<String> servers) {
+        for (String name : names) {
             if (!servers.contains(name)) {
-                throw new IllegalArgumentException("--no-gzip: " + name + " (expected: the name of a server)");
+                throw new IllegalArgumentException(option + ": " + name + " (expected: the name of a server)");
             }
         }
     }

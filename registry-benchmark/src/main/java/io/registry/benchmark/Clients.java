@@ -61,6 +61,11 @@ final class Clients implements AutoCloseable {
 
     /** @param client any number, which chooses the member round robin */
     CompletableFuture<Connection> connect(int client, Consumer<Envelope> onPush) {
+        return connect(client, "", onPush);
+    }
+
+    /** The same for a client that names its zone. */
+    CompletableFuture<Connection> connect(int client, String zone, Consumer<Envelope> onPush) {
         Connection connection = new Connection(
                 target.network().channel(target.server(), client, wire),
                 target.server().token(),
@@ -70,7 +75,7 @@ final class Clients implements AutoCloseable {
         if (closed) {
             connection.close();
         }
-        return connection.open(module);
+        return connection.open(Requests.setup(module, zone));
     }
 
     /** Opens connections that expect no pushes, round robin over the members. */

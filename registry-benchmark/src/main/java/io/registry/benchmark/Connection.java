@@ -44,9 +44,9 @@ final class Connection {
     }
 
     /** Completes when the server has acknowledged the setup. */
-    CompletableFuture<Connection> open(String module) {
+    CompletableFuture<Connection> open(OutboundEnvelope setup) {
         return call(Requests.SERVER_CHECK).thenCompose(checked -> {
-            new PushStream().start(module);
+            new PushStream().start(setup);
             return ready;
         });
     }
@@ -127,9 +127,9 @@ final class Connection {
         private final ClientCall<OutboundEnvelope, Envelope> call =
                 channel.newCall(Methods.CLIENT_STREAM, CallOptions.DEFAULT);
 
-        void start(String module) {
+        void start(OutboundEnvelope setup) {
             call.start(this, new Metadata());
-            call.sendMessage(Requests.setup(module));
+            call.sendMessage(setup);
             call.request(Integer.MAX_VALUE);
         }
 

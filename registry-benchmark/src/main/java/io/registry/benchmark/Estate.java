@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -24,8 +25,16 @@ final class Estate implements AutoCloseable {
     /**
      * @param follows subscriptions of each application
      * @param instances registrations of each application, each in another service
+     * @param nearby whether the applications lie in three zones, and are shown only their own unless that is empty
      */
-    record Shape(int apps, int services, int follows, int instances) {
+    record Shape(int apps, int services, int follows, int instances, boolean nearby) {
+
+        static final int ZONES = 3;
+
+        /** The applications of a service take the zones in turn. */
+        int zone(int app) {
+            return app * instances / services % ZONES;
+        }
 
         int service(int app, int registration) {
             return (app * instances + registration) % services;
@@ -49,6 +58,7 @@ final class Estate implements AutoCloseable {
     private final AtomicIntegerArray starts;
     private final List<Worker> workers = new ArrayList<>();
     private Fingerprint[] expected = {};
+    private List<Fingerprint[]> expectedInZone = List.of();
     private int members = 1;
 
     Estate(String prefix, Shape shape, Clients clients) {
@@ -115,10 +125,14 @@ final class Estate implements AutoCloseable {
 
     /** Returns the instances of each service, once all applications have started. */
     Fingerprint[] registered() {
+        return registered(app -> true);
+    }
+
+    private Fingerprint[] registered(IntPredicate apps) {
         Fingerprint[] lists = new Fingerprint[shape.services()];
         Arrays.fill(lists, Fingerprint.EMPTY);
         for (int app = 0; app < shape.apps(); app++) {
-            for (int i = 0; i < shape.instances(); i++) {
+            for (int i = 0; i < shape.instances() && apps.test(app); i++) {
                 int service = shape.service(app, i);
                 lists[service] = lists[service].with(shape.instance(app, starts.get(app) - 1, i));
             }
@@ -128,6 +142,9 @@ final class Estate implements AutoCloseable {
 
     void expect(Fingerprint[] lists) {
         expected = lists;
+        expectedInZone = IntStream.range(0, shape.nearby() ? Shape.ZONES : 0)
+                .mapToObj(zone -> registered(app -> shape.zone(app) == zone))
+                .toList();
         workers.forEach(worker -> worker.expect(lists));
     }
 
@@ -140,13 +157,18 @@ final class Estate implements AutoCloseable {
                 continue;
             }
             for (var each : application.subscriptions.entrySet()) {
-                Optional<String> problem = each.getValue().problem(name(each.getKey()), expected[each.getKey()]);
+                Optional<String> problem = each.getValue().problem(name(each.getKey()), expected(app, each.getKey()));
                 if (problem.isPresent()) {
                     return problem;
                 }
             }
         }
         return workers.stream().flatMap(worker -> worker.problem().stream()).findFirst();
+    }
+
+    private Fingerprint expected(int app, int service) {
+        Fingerprint own = shape.nearby() ? expectedInZone.get(shape.zone(app))[service] : Fingerprint.EMPTY;
+        return own.equals(Fingerprint.EMPTY) ? expected[service] : own;
     }
 
     Traffic traffic() {
@@ -182,19 +204,21 @@ final class Estate implements AutoCloseable {
         }
 
         CompletableFuture<?> start() {
-            return clients.connect(app, this::onPush).thenCompose(opened -> {
-                connection.complete(opened);
-                CompletableFuture<?> steps = connection;
-                for (var each : subscriptions.entrySet()) {
-                    steps = steps.thenCompose(done -> opened.call(Requests.subscribe(name(each.getKey()))))
-                            .thenAccept(response -> each.getValue().accept(InstanceList.scan(response)));
-                }
-                for (int i = 0; i < shape.instances(); i++) {
-                    var request = Requests.register(name(service(i)), instance(i));
-                    steps = steps.thenCompose(done -> opened.call(request));
-                }
-                return steps;
-            });
+            String zone = shape.nearby() ? "z" + shape.zone(app) : Requests.ZONE;
+            return clients.connect(app, shape.nearby() ? zone : "", this::onPush)
+                    .thenCompose(opened -> {
+                        connection.complete(opened);
+                        CompletableFuture<?> steps = connection;
+                        for (var each : subscriptions.entrySet()) {
+                            steps = steps.thenCompose(done -> opened.call(Requests.subscribe(name(each.getKey()))))
+                                    .thenAccept(response -> each.getValue().accept(InstanceList.scan(response)));
+                        }
+                        for (int i = 0; i < shape.instances(); i++) {
+                            var request = Requests.register(name(service(i)), instance(i), zone);
+                            steps = steps.thenCompose(done -> opened.call(request));
+                        }
+                        return steps;
+                    });
         }
 
         CompletableFuture<?> deregister() {

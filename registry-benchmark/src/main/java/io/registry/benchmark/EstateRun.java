@@ -37,7 +37,7 @@ final class EstateRun {
 
     /** Starts a smaller estate, so that both sides have compiled their code for connections and pushes. */
     static void warmUp(Target target, Options options) throws InterruptedException {
-        Estate.Shape shape = options.warmUpShape();
+        Estate.Shape shape = options.warmUpShape(target.server());
         target.show("warm-up with " + shape.apps() + " applications");
         try (Clients clients = new Clients(target, "naming");
                 Estate estate = new Estate(target.prefix() + "w", shape, clients)) {
@@ -55,8 +55,8 @@ final class EstateRun {
 
     static void measure(Target target, Options options) throws InterruptedException {
         try (Clients clients = new Clients(target, "naming");
-                Estate estate = new Estate(target.prefix() + "e", options.shape(), clients)) {
-            EstateRun run = new EstateRun(target, options, estate, options.shape(), clients);
+                Estate estate = new Estate(target.prefix() + "e", options.shape(target.server()), clients)) {
+            EstateRun run = new EstateRun(target, options, estate, options.shape(target.server()), clients);
             target.step("estate", run::measure);
         }
         target.letRecover();

@@ -87,6 +87,13 @@ final class Options {
     private int instances = 1;
 
     @Option(
+            names = "--nearby",
+            paramLabel = "NAME",
+            description =
+                    "put a server's applications into three zones; it must show each only its own, unless that is empty")
+    List<String> nearby = new ArrayList<>();
+
+    @Option(
             names = "--processes",
             paramLabel = "N",
             description = "processes that share the applications; those of the first time the probes" + DEFAULT)
@@ -165,6 +172,10 @@ final class Options {
                 throw new IllegalArgumentException(option + " (expected: only with the scenario calls)");
             }
         }
+        if (!nearby.isEmpty() && (!runs(ESTATE) || probes > 0 || processes > 1)) {
+            throw new IllegalArgumentException(
+                    "--nearby (expected: only with the scenario estate, --probes 0 and one process)");
+        }
         if (given.test("--warm-up-seconds") && warmUp == 0) {
             throw new IllegalArgumentException(
                     "--warm-up-seconds: " + warmUpSeconds + " (expected: not with --warm-up 0)");
@@ -184,12 +195,16 @@ final class Options {
         return warmUp > 0 && runs(PUSH, ESTATE, MEMORY);
     }
 
-    Estate.Shape shape() {
-        return new Estate.Shape(apps, services, follows, instances);
+    private int warmUpApps() {
+        return Math.min(apps, warmUp * WARM_UP_APPS_PER_ROUND);
     }
 
-    Estate.Shape warmUpShape() {
-        return new Estate.Shape(Math.min(apps, warmUp * WARM_UP_APPS_PER_ROUND), services, follows, instances);
+    Estate.Shape shape(Server server) {
+        return new Estate.Shape(apps, services, follows, instances, nearby.contains(server.name()));
+    }
+
+    Estate.Shape warmUpShape(Server server) {
+        return new Estate.Shape(warmUpApps(), services, follows, instances, nearby.contains(server.name()));
     }
 
     int redeployed() {
@@ -201,9 +216,7 @@ final class Options {
         int share = apps / processes;
         int estate = runs(ESTATE) ? share + 2 * probes + Math.min(redeployed(), starting) : runs(MEMORY) ? share : 0;
         int rounds = Math.max(runs(CONFIGURATION) ? listeners : 0, runs(CALLS, PUSH) ? 100 : 0);
-        return Math.max(
-                Math.max(estate, rounds * servers),
-                warmsUpEstate() ? warmUpShape().apps() / processes : 0);
+        return Math.max(Math.max(estate, rounds * servers), warmsUpEstate() ? warmUpApps() / processes : 0);
     }
 
     /** Returns the sizes that the chosen scenarios use. */

@@ -12,20 +12,29 @@ final class Requests {
 
     static final String GROUP = "DEFAULT_GROUP";
     static final int PORT = 10_000;
-    static final String METADATA = "{\"version\":\"1.0.0\",\"zone\":\"z1\"}";
+    static final String ZONE = "z1";
+    static final String METADATA = metadata(ZONE);
 
     static final OutboundEnvelope SERVER_CHECK = request("ServerCheckRequest", "internal", "");
     static final OutboundEnvelope HEALTH_CHECK = request("HealthCheckRequest", "internal", "");
 
     private Requests() {}
 
-    /** @param module {@code naming} or {@code config} */
-    static OutboundEnvelope setup(String module) {
+    private static String metadata(String zone) {
+        return "{\"version\":\"1.0.0\",\"zone\":\"" + zone + "\"}";
+    }
+
+    /**
+     * @param module {@code naming} or {@code config}
+     * @param zone that of the client; empty for none
+     */
+    static OutboundEnvelope setup(String module, String zone) {
         return request(
                 "ConnectionSetupRequest",
                 "internal",
                 "\"clientVersion\":\"Nacos-Java-Client:v2.5.1\",\"tenant\":\"\","
-                        + "\"labels\":{\"source\":\"sdk\",\"module\":\"" + module + "\",\"AppName\":\"unknown\"},"
+                        + "\"labels\":{\"source\":\"sdk\",\"module\":\"" + module
+                        + (zone.isEmpty() ? "" : "\",\"app_zone\":\"" + zone) + "\",\"AppName\":\"unknown\"},"
                         + "\"abilityTable\":{\"supportPersistentInstanceByGrpc\":true},");
     }
 
@@ -47,7 +56,12 @@ final class Requests {
     }
 
     static OutboundEnvelope register(String service, int instance) {
-        return naming("InstanceRequest", service, "\"type\":\"registerInstance\",\"instance\":" + instance(instance));
+        return register(service, instance, ZONE);
+    }
+
+    static OutboundEnvelope register(String service, int instance, String zone) {
+        return naming(
+                "InstanceRequest", service, "\"type\":\"registerInstance\",\"instance\":" + instance(instance, zone));
     }
 
     static OutboundEnvelope deregister(String service, int instance) {
@@ -101,9 +115,13 @@ final class Requests {
     }
 
     private static String instance(int instance) {
+        return instance(instance, ZONE);
+    }
+
+    private static String instance(int instance, String zone) {
         return "{\"ip\":\"" + InstanceList.address(instance) + "\",\"port\":" + PORT
                 + ",\"weight\":1.0,\"healthy\":true,\"enabled\":true,\"ephemeral\":true,\"clusterName\":\"DEFAULT\","
-                + "\"metadata\":" + METADATA
+                + "\"metadata\":" + metadata(zone)
                 + ",\"instanceHeartBeatInterval\":5000,\"instanceHeartBeatTimeOut\":15000,\"ipDeleteTimeout\":30000}";
     }
 

@@ -119,8 +119,8 @@ final class Worker implements AutoCloseable {
                     Duration.ZERO,
                     new Table(List.of()),
                     line -> {});
-            Estate.Shape shape =
-                    new Estate.Shape(number(request, 5), number(request, 6), number(request, 7), number(request, 8));
+            Estate.Shape shape = new Estate.Shape(
+                    number(request, 5), number(request, 6), number(request, 7), number(request, 8), false);
             Clients clients = new Clients(target, "naming");
             prepared = new Estate(target.prefix(), shape, clients);
             return clients.connect(0, push -> {}).thenAccept(Connection::close);

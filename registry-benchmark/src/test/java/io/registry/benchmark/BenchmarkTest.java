@@ -82,7 +82,7 @@ class BenchmarkTest {
         Duration timeout = Duration.ofMinutes(2);
         try (FaultyServer faulty = new FaultyServer(Fault.FORGETS);
                 Worker worker = new Worker(timeout)) {
-            worker.prepare(Server.parse(faulty.argument(), false), "bench", new Estate.Shape(6000, 1, 1, 1));
+            worker.prepare(Server.parse(faulty.argument(), false), "bench", new Estate.Shape(6000, 1, 1, 1, false));
             worker.start(5999).get(timeout.toSeconds(), TimeUnit.SECONDS);
             worker.expect(new Fingerprint[] {Fingerprint.EMPTY.with(5999)});
 
