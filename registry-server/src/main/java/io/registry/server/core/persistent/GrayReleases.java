@@ -27,6 +27,10 @@ public record GrayReleases(List<GrayRelease> all, long changedMillis) {
         return all.stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     }
 
+    boolean hasText(String md5) {
+        return all.stream().anyMatch(each -> each.entry().md5().equals(md5));
+    }
+
     /** Returns whether a release of this name would be one too many. */
     public boolean isFullFor(String name) {
         return all.size() >= MAX && named(name) == null;

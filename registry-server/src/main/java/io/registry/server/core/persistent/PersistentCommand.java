@@ -582,7 +582,11 @@ public sealed interface PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
-            if (before != null && replaces != null && !before.md5().equals(replaces)) {
+            // A client that edits the gray text which it has read must not make that everybody's.
+            if (replaces != null
+                    && (before == null
+                            ? editor.state().gray().of(key).hasText(replaces)
+                            : !before.md5().equals(replaces))) {
                 return editor.conflict();
             }
             return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);

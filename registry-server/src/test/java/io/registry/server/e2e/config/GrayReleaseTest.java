@@ -204,6 +204,8 @@ class GrayReleaseTest {
                         .asBoolean(true))
                 .isFalse();
 
+        assertThat(status("POST", ENTRY, "content=a:2&casMd5=" + md5("a:1"))).isEqualTo("500 20005");
+
         data("DELETE", ENTRY, "casMd5=any");
         assertThat(notified()).containsExactly(inside);
         assertThat(inside.read().errorCode()).isEqualTo(300);
