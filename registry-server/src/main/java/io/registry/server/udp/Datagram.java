@@ -11,7 +11,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UDP push for one service, revision and filter. It is encoded on first send and shared by all subscribers.
+ * The UDP push of one list. It is encoded on first send and shared by all subscribers that are shown that list.
  *
  * <p><b>Threading</b>: on the loop; {@link #bytes} on the sender's thread only.
  */
@@ -37,7 +37,6 @@ final class Datagram {
     final long reference;
 
     final Topic topic;
-    final long revision;
 
     /** Creation time on the monotonic clock. */
     final long madeMillis;
@@ -57,7 +56,6 @@ final class Datagram {
         this.answer = answer;
         this.reference = reference;
         this.topic = Topic.of(answer);
-        this.revision = answer.payload().revision();
         this.madeMillis = madeMillis;
         this.cacheMillis = cacheMillis;
     }

@@ -6,6 +6,7 @@ import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.core.service.ServiceAnswer;
+import io.registry.server.core.service.ServicePayload;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,6 +48,9 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
     /** Estimated size of one queued send. */
     private static final int TASK_BYTES = 128;
 
+    /** One revision has a list for each zone. Subscribers that are shown the same have the same payload object. */
+    private record Content(Datagram.Topic topic, ServicePayload list) {}
+
     private final InetAddress address;
     private final DistroTimer loop;
     private final Runnables onLoop;
@@ -56,7 +60,7 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
     private final Sender sender;
     private final SendWindows windows;
     private final Unacknowledged unacknowledged;
-    private final Map<Datagram.Topic, Datagram> newest = new HashMap<>();
+    private final Map<Content, Datagram> recent = new HashMap<>();
     private final LongAdder sent = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private long lastReference;
@@ -181,21 +185,20 @@ public final class UdpEndpoint implements HttpSubscriptions.PusherFactory, AutoC
     }
 
     private void send(InetSocketAddress to, ServiceAnswer answer) {
-        Datagram known = newest.get(Datagram.Topic.of(answer));
-        boolean serves = known != null
-                && known.revision == answer.payload().revision()
-                && millis() - known.madeMillis <= settle.toMillis();
-        Datagram datagram = known != null && serves ? known : begin(answer);
+        Content content = new Content(Datagram.Topic.of(answer), answer.payload());
+        Datagram known = recent.get(content);
+        Datagram datagram =
+                known != null && millis() - known.madeMillis <= settle.toMillis() ? known : begin(content, answer);
         unacknowledged.await(to, datagram);
         windows.sent(to);
         sender.submit(TASK_BYTES, () -> put(to, datagram));
     }
 
-    private Datagram begin(ServiceAnswer answer) {
+    private Datagram begin(Content content, ServiceAnswer answer) {
         lastReference = Math.max(lastReference + 1, nanos.getAsLong());
         Datagram datagram = new Datagram(answer, lastReference, millis(), cacheMillis.getAsLong());
-        newest.put(datagram.topic, datagram);
-        Cancellable unused = loop.after(settle, () -> newest.remove(datagram.topic, datagram));
+        recent.put(content, datagram);
+        Cancellable unused = loop.after(settle, () -> recent.remove(content, datagram));
         sender.submit(answer.payload().length(), () -> {
             int length = datagram.bytes().length;
             onLoop.post(() -> unacknowledged.made(datagram, length));

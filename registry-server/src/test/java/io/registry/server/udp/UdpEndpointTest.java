@@ -5,8 +5,11 @@ import static io.registry.server.core.CoreFixture.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.persistent.Zone;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.service.Selection;
+import io.registry.server.core.service.Viewer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -74,6 +77,25 @@ class UdpEndpointTest {
     }
 
     @Test
+    void eachZoneIsSentItsOwnListOfOneRevision() throws IOException {
+        core.operators.traffic().putZone(new Zone("east", List.of("10.0.0.0/16")));
+        core.operators.traffic().putZone(new Zone("west", List.of("10.2.0.0/16")));
+        publish(80);
+        core.operators
+                .connections()
+                .register(CoreFixture.CALLER, core.connect("q").client, service("orders"), instance("10.2.0.1", 80));
+        DatagramSocket east = subscribe(Selection.of("", Viewer.of("east", "")));
+        DatagramSocket west = subscribe(Selection.of("", Viewer.of("west", "")));
+        advance(Duration.ofSeconds(1));
+
+        core.operators.traffic().putRule(service("orders"), new TrafficRule(true, 1, 0, 0));
+        advance(Duration.ofSeconds(1));
+
+        assertThat(text(last(received(east)))).contains("10.0.0.1").doesNotContain("10.2.0.1");
+        assertThat(text(last(received(west)))).contains("10.2.0.1").doesNotContain("10.0.0.1");
+    }
+
+    @Test
     void onlyTheNewestIsRepeatedAndOnce() throws IOException {
         DatagramSocket silent = subscribe();
         publish(1);
@@ -99,12 +121,16 @@ class UdpEndpointTest {
     }
 
     private DatagramSocket subscribe() throws IOException {
+        return subscribe(Selection.ALL);
+    }
+
+    private DatagramSocket subscribe(Selection selection) throws IOException {
         DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         socket.setSoTimeout(20);
         sockets.add(socket);
         subscriptions.renew(
                 service("orders"),
-                Selection.ALL,
+                selection,
                 new HttpSubscriptions.Endpoint("127.0.0.1", socket.getLocalPort(), "Nacos-Java-Client:v1.4.6", ""));
         return socket;
     }
