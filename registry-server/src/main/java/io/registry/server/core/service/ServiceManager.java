@@ -312,7 +312,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         DistroRecord<ClientData> record = change.after();
         if (now == null || record == null) {
             if (!onPurpose(change.cause())) {
-                warmUps.lost(key, instances(old));
+                warmUps.lost(key, state.routing(), instances(old));
             }
             return state;
         }

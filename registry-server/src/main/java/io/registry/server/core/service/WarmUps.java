@@ -40,6 +40,9 @@ final class WarmUps {
 
     private record Loss(ServiceKey service, InstanceKey instance) {}
 
+    /** {@code warming} is null if the instance had its full weight. */
+    private record Lost(long atMillis, @Nullable Warming warming) {}
+
     /** A scheduled look at a service, which keeps its distance from the one at {@code lastMillis}. */
     private static final class Visit {
         long lastMillis = Long.MIN_VALUE;
@@ -57,7 +60,7 @@ final class WarmUps {
     private final Map<ServiceKey, Visit> visits = new HashMap<>();
 
     /** When instances were lost rather than deregistered, oldest first. */
-    private final Map<Loss, Long> losses = new LinkedHashMap<>();
+    private final Map<Loss, Lost> losses = new LinkedHashMap<>();
 
     /** {@code serving} is false while the member loads its state; {@code stepped} publishes a revision with other steps. */
     WarmUps(
@@ -74,19 +77,19 @@ final class WarmUps {
     }
 
     /** Notes the instances of a publisher that has gone without deregistering. */
-    void lost(ServiceKey service, List<InstanceBytes> instances) {
+    void lost(ServiceKey service, Routing routing, List<InstanceBytes> instances) {
         long now = clock.monotonicMillis();
         for (InstanceBytes each : instances) {
             Loss loss = new Loss(service, each.instance().key());
             losses.remove(loss);
-            losses.put(loss, now);
+            losses.put(loss, new Lost(now, routing.warming().get(loss.instance())));
         }
         forgetLosses(now);
     }
 
     private void forgetLosses(long now) {
-        Iterator<Long> oldest = losses.values().iterator();
-        while (oldest.hasNext() && (now - oldest.next() > RECONNECT_MILLIS || losses.size() > LOSSES_MAX)) {
+        Iterator<Lost> oldest = losses.values().iterator();
+        while (oldest.hasNext() && (now - oldest.next().atMillis() > RECONNECT_MILLIS || losses.size() > LOSSES_MAX)) {
             oldest.remove();
         }
     }
@@ -106,12 +109,18 @@ final class WarmUps {
         forgetLosses(now);
         Map<InstanceKey, Instance> added = new HashMap<>();
         instances.forEach(each -> added.put(each.instance().key(), each.instance()));
-        added.keySet().removeIf(key -> losses.containsKey(new Loss(service, key)));
         before.anyMatch(present -> added.remove(present.key()) != null && added.isEmpty());
         TreePMap<InstanceKey, Warming> warming = routing.warming();
         for (Instance instance : added.values()) {
-            boolean callable = ServiceView.takesTraffic(before.shown(instance));
-            Warming begun = callable ? at(routing, now - ageMillis, now) : new Warming(null, 0);
+            Lost lost = losses.get(new Loss(service, instance.key()));
+            Warming begun;
+            if (lost != null) {
+                // A step may have dropped it meanwhile. The visit that follows this revision catches up.
+                begun = lost.warming();
+            } else {
+                boolean callable = ServiceView.takesTraffic(before.shown(instance));
+                begun = callable ? at(routing, now - ageMillis, now) : new Warming(null, 0);
+            }
             warming = begun == null ? warming.minus(instance.key()) : warming.plus(instance.key(), begun);
         }
         return routing.with(warming);
@@ -176,7 +185,7 @@ final class WarmUps {
         }
         if (visible) {
             stepped.accept(entry, routing.with(warming));
-        } else {
+        } else if (!warming.equals(routing.warming())) {
             entry.publish(entry.state().withRouting(entry.state().revision(), routing.with(warming)));
         }
         if (next != Long.MAX_VALUE) {

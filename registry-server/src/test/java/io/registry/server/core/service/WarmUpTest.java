@@ -117,6 +117,30 @@ class WarmUpTest extends TrafficFixture {
     }
 
     @Test
+    void aWarmUpGoesOnAfterAReconnect() {
+        register("first", NEW);
+        pass(22_000);
+
+        lose("first");
+        pass(4_000);
+        register("second", NEW);
+
+        assertThat(weight(EAST)).isEqualTo(0.175);
+        pass(35_000);
+        assertThat(weight(EAST)).isEqualTo(0.7);
+    }
+
+    @Test
+    void aRevisionIsEncodedOnceWhileAnInstanceWarmsUp() {
+        register("new", NEW);
+        ServicePayload first = core.discovery.payload(orders, Selection.of("", EAST));
+
+        pass(14_000);
+
+        assertThat(core.discovery.payload(orders, Selection.of("", EAST))).isSameAs(first);
+    }
+
+    @Test
     void whatAMemberLoadsIsNotNew() {
         core.readiness.enter(Readiness.Phase.STARTING);
         register("loaded", NEW);
