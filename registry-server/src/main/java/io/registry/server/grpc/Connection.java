@@ -7,6 +7,7 @@ import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.MessageLimit;
@@ -141,7 +142,10 @@ final class Connection {
                 details.clientIp().isBlank() ? details.remoteIp() : details.clientIp(),
                 details.labels(),
                 details.version());
-        everything = Selection.of("", Viewer.of(details.zone(), details.remoteIp()));
+        // By its name, since a mirror of an earlier version knows nothing of zones.
+        everything = application.equals(MirrorIds.APPLICATION)
+                ? Selection.ALL
+                : Selection.of("", Viewer.of(details.zone(), details.remoteIp()));
         limit = joinedLimit;
     }
 

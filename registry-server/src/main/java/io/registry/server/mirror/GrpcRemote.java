@@ -33,7 +33,6 @@ import io.registry.proto.payload.ServiceQueryRequest;
 import io.registry.proto.payload.SubscribeServiceRequest;
 import io.registry.proto.payload.WireService;
 import io.registry.server.core.client.MirrorIds;
-import io.registry.server.core.service.Viewer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -101,8 +100,6 @@ final class GrpcRemote implements Remote {
                 ConnectionSetupRequest.MODULE_NAMING,
                 ConnectionSetupRequest.LABEL_APP,
                 MirrorIds.APPLICATION,
-                "zone",
-                Viewer.WHOLE_ZONE,
                 ClientMessageLimit.LABEL,
                 Integer.toString(MESSAGE_BYTES_MAX));
         return new GrpcConfig(portOffset, MESSAGE_BYTES_MAX, REQUEST_MAX, IDLE_MAX, "", tls, labels);

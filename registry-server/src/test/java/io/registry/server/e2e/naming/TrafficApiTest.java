@@ -81,6 +81,20 @@ class TrafficApiTest {
     }
 
     @Test
+    void aMirrorThatNamesNoZoneGetsAllInstancesWithTheirOwnWeights() {
+        admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1, "warmUpSeconds", 3_600);
+        try (NamingClient provider = NamingClient.on(server.port());
+                NamingClient mirror =
+                        connect("127.61.9.9", SdkConnection.SETUP.replace("unknown", "registry-mirror"))) {
+            publish(provider, "127.61.0.1", "127.62.0.1");
+
+            assertThat(mirror.query(service).toString())
+                    .contains("127.61.0.1", "127.62.0.1", "\"weight\":1.0")
+                    .doesNotContain("\"weight\":0.1");
+        }
+    }
+
+    @Test
     void aZoneThatSpillsAndAnInstanceThatWarmsUpCanBeSeen() {
         try (NamingClient provider = NamingClient.on(server.port());
                 NamingClient east = consumer("127.61.9.8", "")) {
@@ -150,9 +164,13 @@ class TrafficApiTest {
     }
 
     private NamingClient consumer(String ip, String label) {
+        return connect(ip, SdkConnection.SETUP.replace("\"labels\":{", "\"labels\":{" + label));
+    }
+
+    private NamingClient connect(String ip, String setup) {
         SdkConnection connection = SdkConnection.openFrom(ip, server.port());
         connection.check();
-        connection.setup(SdkConnection.SETUP.replace("\"labels\":{", "\"labels\":{" + label));
+        connection.setup(setup);
         connection.awaitPush("SetupAckRequest");
         return new NamingClient(connection, NamingClient.NAMESPACE, NamingClient.GROUP);
     }
