@@ -75,6 +75,7 @@ class ArchitectureTest {
                         "io.registry.api..",
                         "io.registry.client",
                         "io.grpc",
+                        "io.grpc.util",
                         "java..",
                         "org.slf4j",
                         "org.jspecify.."),
