@@ -1103,6 +1103,38 @@ class TransferTest {
     }
 
     @Test
+    void aPromotedReleaseStaysWhileItsEntryHasAConflict() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "old");
+        there.publishBeta(namespace, "a", "10.0.0.1", "new");
+        importing(namespace, "").ends(0);
+        here.call(here.entry("POST", namespace, "a").with(Map.of("content", "old", "desc", "from here")));
+        there.publish(namespace, "a", "new");
+        there.stopBeta(namespace, "a");
+
+        assertThat(importing(namespace, "").ends(1)).contains("/G/a beta: stopped at the source; it stays until");
+        here.serves(namespace, "a", ADDRESS, "10.0.0.1", "new");
+
+        importing(namespace, "--overwrite").ends(0);
+        assertThat(releases(namespace)).isEmpty();
+        assertThat(here.text(namespace, "a")).isEqualTo("new");
+    }
+
+    @Test
+    void aReleaseWithoutAPlainTextStaysWhileTheSourceIsEmpty() {
+        String namespace = here.newNamespace();
+        here.publishBeta(namespace, "a", "10.0.0.1", "only");
+        exporting(namespace, "").ends(0);
+        here.stopBeta(namespace, "a");
+
+        assertThat(exporting(namespace, "--overwrite").ends(0)).contains("may have lost its data");
+        there.serves(namespace, "a", ADDRESS, "10.0.0.1", "only");
+
+        here.publish(namespace, "other", "text");
+        assertThat(exporting(namespace, "--overwrite").ends(0)).contains("withdrawn: gray release of " + namespace);
+    }
+
+    @Test
     void anExportCarriesTheGrayReleasesThatTheOtherSideCanHold() {
         String namespace = here.newNamespace();
         here.publish(namespace, "a", "plain");

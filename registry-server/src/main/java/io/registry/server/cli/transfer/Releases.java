@@ -3,6 +3,7 @@ package io.registry.server.cli.transfer;
 import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.cli.transfer.ReleaseApi.Release;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.persistent.ImportMark;
@@ -151,7 +152,10 @@ final class Releases {
         Entry plain = target.entries().read(to);
         if (wanted == null && plain != null) {
             pass.onlyAtTarget(item, "gone at the source, with its entry");
-        } else if (pass.writes() && awaitsText(from.key(), wanted, plain)) {
+        } else if (wanted == null && sourceIsEmpty(from.key().namespace())) {
+            // Without a plain text, it is all that its clients have.
+            pass.onlyAtTarget(item, "gone at the source, which has nothing left there and may have lost its data");
+        } else if (wanted != null && awaitsText(pass, from.key(), present, wanted, plain)) {
             // After a promotion, its clients would see the old text again.
             pass.leave(item, "stopped at the source; it stays until the new text of its entry is copied");
         } else {
@@ -159,9 +163,24 @@ final class Releases {
         }
     }
 
-    private boolean awaitsText(ConfigKey key, @Nullable Entry wanted, @Nullable Entry plain) {
-        Change change = marks.change(EntryApi.item(key), EntryApi.values(wanted), EntryApi.values(plain));
-        return (change == Change.NEW || change == Change.AT_SOURCE)
-                && (wanted == null || plain == null || !wanted.md5().equals(plain.md5()));
+    private boolean sourceIsEmpty(String namespace) throws RemoteException, InterruptedException {
+        return theirs.isEmpty() && source.entries().list(namespace).isEmpty();
+    }
+
+    /** Returns whether the source has a new plain text that the target will still lack after this pass. */
+    private boolean awaitsText(Pass pass, ConfigKey key, Release release, Entry wanted, @Nullable Entry plain) {
+        if (plain != null && wanted.md5().equals(plain.md5())) {
+            return false;
+        }
+        Item entry = EntryApi.item(key);
+        Values from = EntryApi.values(wanted);
+        Values to = EntryApi.values(plain);
+        Change change = marks.change(entry, from, to);
+        if (change.isCopied(entry, options, to.isNewerThan(from))) {
+            return pass.writes();
+        }
+        return (change == Change.ON_BOTH_SIDES || change == Change.UNKNOWN)
+                && ConfigOperator.md5(wanted.fields().getOrDefault("content", ""))
+                        .equals(release.md5());
     }
 }
