@@ -40,6 +40,8 @@ public final class AuditFilter implements CallListener {
             "expiresAfterSeconds",
             "expiresAtMillis",
             "networks",
+            "network",
+            "zone",
             "nearby",
             "minInstances",
             "minPercent",
