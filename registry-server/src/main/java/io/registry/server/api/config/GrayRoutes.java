@@ -240,7 +240,7 @@ final class GrayRoutes {
     }
 
     Response betaV1(HttpCall call) {
-        return beta(call, row -> RecordJson.bare(new V1Result<>(200, "query beta ok", row)));
+        return beta(call, row -> Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "query beta ok", row))));
     }
 
     private Response beta(HttpCall call, Function<@Nullable GrayRow, Response> response) {

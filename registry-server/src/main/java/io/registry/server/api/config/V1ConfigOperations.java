@@ -21,7 +21,8 @@ import io.registry.server.http.V1Result;
 final class V1ConfigOperations {
 
     private static final Response TRUE = Response.jsonUtf8(RecordJson.bytes(true));
-    private static final Response BETA_STOPPED = RecordJson.bare(new V1Result<>(200, "stop beta ok", true));
+    private static final Response BETA_STOPPED =
+            Response.jsonUtf8(RecordJson.bytes(new V1Result<>(200, "stop beta ok", true)));
     private static final Param.Given<Boolean> EXPORT =
             ConfigParams.flag("exportV2", "If true, exports entries as a zip archive.");
     private static final Param.Given<Boolean> IMPORT =
