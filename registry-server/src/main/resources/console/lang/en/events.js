@@ -39,6 +39,8 @@ export default {
   'verb.PATCH': 'Change',
   'verb.DELETE': 'Delete',
   'topic.config': 'entry',
+  'topic.zone': 'zone',
+  'topic.traffic': 'traffic rule',
   'topic.gray': 'gray release',
   'topic.versions': 'versions',
   'topic.rewind': 'point in time',

@@ -38,6 +38,8 @@ export default {
   'verb.PATCH': '修改',
   'verb.DELETE': '删除',
   'topic.config': '配置',
+  'topic.zone': '可用区',
+  'topic.traffic': '流量规则',
   'topic.gray': '灰度发布',
   'topic.versions': '配置版本',
   'topic.rewind': '时间点',
