@@ -7,6 +7,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.stereotype.Component;
@@ -21,6 +22,11 @@ public class Provider {
         PrintStream answers = System.out;
         System.setOut(System.err);
         ConfigurableApplicationContext context = SpringApplication.run(Provider.class, args);
+        context.addApplicationListener(event -> {
+            if (event instanceof RefreshScopeRefreshedEvent) {
+                answers.println("event greeter.properties greeting=" + context.getBean(Greeting.class).text());
+            }
+        });
         answers.println("ok");
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {

@@ -50,12 +50,17 @@ final class DrivenProcess implements AutoCloseable {
      * @param directory where it runs; what it prints on its error output is kept there
      */
     static DrivenProcess start(Path directory, List<String> command) {
+        return start(directory, command, Map.of());
+    }
+
+    /** The same with further environment variables. */
+    static DrivenProcess start(Path directory, List<String> command, Map<String, String> environment) {
         try {
             Path errors = directory.resolve("stderr");
-            Process process = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectError(errors.toFile())
-                    .start();
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).directory(directory.toFile()).redirectError(errors.toFile());
+            builder.environment().putAll(environment);
+            Process process = builder.start();
             DrivenProcess driven = new DrivenProcess(process, errors);
             Thread reader = new Thread(driven::read, "driven-" + process.pid());
             reader.setDaemon(true);

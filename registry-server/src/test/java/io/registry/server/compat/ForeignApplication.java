@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -65,6 +66,11 @@ final class ForeignApplication {
 
     /** Starts one of its programs and waits until it is there; the caller closes it. */
     DrivenProcess start(String mainClass, String... args) {
+        return start(Map.of(), mainClass, args);
+    }
+
+    /** The same with further environment variables. */
+    DrivenProcess start(Map<String, String> environment, String mainClass, String... args) {
         try {
             Path directory = Files.createTempDirectory(name);
             List<String> command = new ArrayList<>();
@@ -78,7 +84,7 @@ final class ForeignApplication {
             command.add("-Ddubbo.network.interface.ignored=.*");
             command.addAll(List.of("-cp", classPath, mainClass));
             command.addAll(Arrays.asList(args));
-            return DrivenProcess.start(directory, command);
+            return DrivenProcess.start(directory, command, environment);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -57,10 +58,16 @@ final class NacosClient implements AutoCloseable {
 
     /** Starts the configuration client of a released version; see {@link ConfigDriver}. */
     static DrivenProcess startConfig(ClientVersion version, String address, String... properties) {
+        return startConfig(version, Map.of(), address, properties);
+    }
+
+    /** The same with further environment variables. */
+    static DrivenProcess startConfig(
+            ClientVersion version, Map<String, String> environment, String address, String... properties) {
         Path directory = newDirectory("config-" + version);
         List<String> command = command(version, directory, address, properties);
         command.set(command.indexOf(ClientDriver.class.getName()), ConfigDriver.class.getName());
-        return DrivenProcess.start(directory, command);
+        return DrivenProcess.start(directory, command, environment);
     }
 
     /** Starts the client for Node and waits until it is ready. */

@@ -14,18 +14,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three members of a released version are upgraded one after another, under {@link Writers} and {@link WatchedLists}. At
  * each stage, old and new members alike take writes of every kind that they all know. Nothing acknowledged is lost, no list is short, and
- * the cluster gets an id.
+ * the cluster gets an id. Gray releases are refused until the last member is upgraded.
  */
 @Tag("long")
 class RollingUpgradeIT {
 
     private static final String RELEASE = "dd614fd5";
+    private static final String ENTRY = "/v3/admin/cs/config";
     private static final String SERVICE = "partly-drained";
     private static final String SERVING = "10.6.0.1:8080";
     private static final String DRAINED_IP = "10.6.0.2";
@@ -47,8 +49,13 @@ class RollingUpgradeIT {
             try (WatchedLists lists = new WatchedLists(cluster);
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
-                writers.leaveOut(
-                        Set.of(Stored.VERSIONS, Stored.TOKEN, Stored.ROLE, Stored.EXTERNAL_USER, Stored.IMPORT_MARK));
+                writers.leaveOut(Set.of(
+                        Stored.VERSIONS,
+                        Stored.TOKEN,
+                        Stored.ROLE,
+                        Stored.EXTERNAL_USER,
+                        Stored.IMPORT_MARK,
+                        Stored.GRAY_RELEASE));
                 writers.start();
                 writers.awaitAllKinds();
                 drainAndCreateAccount(members.get(0));
@@ -64,6 +71,9 @@ class RollingUpgradeIT {
                     });
                     writers.awaitAllKinds();
                     assertDrainAndAccount(members, writers);
+                    if (upgraded.indexOf(successor) < upgraded.size() - 1) {
+                        assertGrayReleasesRefused(successor.address(), members, writers);
+                    }
                     System.out.println("upgraded " + old.address() + ": " + writers.summary());
                 }
 
@@ -85,6 +95,12 @@ class RollingUpgradeIT {
                 writers.leaveOut(Set.of());
                 writers.awaitAllKinds();
                 assertDrainAndAccount(members, writers);
+                call(
+                        members.get(0),
+                        "PUT",
+                        ENTRY + "/gray",
+                        gray("grayName", "all", "percent", 100, "content", "gray"));
+                assertServed("gray", members, writers);
                 writers.readFinalState();
                 writers.compareVersions();
                 System.out.println("at the end: " + writers.summary());
@@ -92,6 +108,50 @@ class RollingUpgradeIT {
                 lists.assertComplete();
             }
         }
+    }
+
+    private void assertGrayReleasesRefused(String upgraded, List<String> members, Writers writers) {
+        call(upgraded, "POST", ENTRY, gray("content", "plain"));
+
+        assertThat(List.of(
+                        calls.exchange(
+                                upgraded,
+                                SETTLED,
+                                "PUT",
+                                ENTRY + "/gray",
+                                gray("grayName", "all", "percent", 100, "content", "x")),
+                        calls.exchange(
+                                upgraded, SETTLED, "POST", ENTRY, gray("betaIps", "127.0.0.0/8", "content", "x")),
+                        calls.exchange(
+                                upgraded, SETTLED, "POST", "/v1/cs/configs", gray("tag", "blue", "content", "x"))))
+                .allSatisfy(
+                        answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(503));
+        // Nothing is to be stored, so no member is too old for it.
+        call(upgraded, "DELETE", ENTRY + "/beta", gray());
+
+        assertServed("plain", members, writers);
+        assertThat(call(upgraded, "GET", ENTRY + "/gray", gray()).data()).isEmpty();
+        assertThat(call(upgraded, "GET", "/v3/admin/cs/history/list", gray())
+                        .data()
+                        .required("pageItems"))
+                .hasSize(1);
+        assertThat(members)
+                .allSatisfy(member -> assertThat(call(member, "GET", ENTRY + "/listeners", gray())
+                                .body())
+                        .doesNotContain("unreachable"));
+    }
+
+    private void assertServed(String text, List<String> members, Writers writers) {
+        for (String member : members) {
+            writers.awaitWrite(member);
+            assertThat(call(member, "GET", "/v1/cs/configs", gray()).body()).isEqualTo(text);
+        }
+    }
+
+    /** Returns the parameters that name the entry for gray releases, and more. */
+    private static Object[] gray(Object... more) {
+        return Stream.concat(Stream.of("groupName", "G", "dataId", "gray"), Stream.of(more))
+                .toArray();
     }
 
     private void drainAndCreateAccount(String member) {

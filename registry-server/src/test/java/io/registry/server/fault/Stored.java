@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,86 @@ enum Stored {
         @Override
         String state(JsonNode data) {
             return md5(data.required("content").asString());
+        }
+    },
+
+    /** An entry with one gray release; the state is {@link Texts}. */
+    GRAY_RELEASE("/v3/admin/cs/config/gray", "a gray release of|resource conflict") {
+        @Override
+        Write write(int object, int value, String presumed, Random random) {
+            String text = "text " + value;
+            String md5 = md5(text);
+            String percent = "" + (1 + value % 100);
+            Texts known = Texts.of(presumed);
+            return switch (known.hasRelease() || random.nextInt(5) == 0 ? random.nextInt(8) : 0) {
+                case 0 ->
+                    new Write(
+                            "release " + md5 + " to " + percent,
+                            request("PUT", object, "content", text, "percent", percent),
+                            state -> done(new Texts(Texts.of(state).plain(), md5, percent).state()));
+                case 1 ->
+                    new Write(
+                            "widen to " + percent,
+                            request("PUT", object, "percent", percent),
+                            ifReleased(texts -> new Texts(texts.plain(), texts.gray(), percent)));
+                case 2, 3 ->
+                    new Write("stop", request("DELETE", object), ifReleased(texts -> Texts.only(texts.plain())));
+                case 4 ->
+                    new Write(
+                            "publish " + md5,
+                            CONFIGURATION.request("POST", object, "content", text),
+                            state -> done(new Texts(
+                                            md5,
+                                            Texts.of(state).gray(),
+                                            Texts.of(state).percent())
+                                    .state()));
+                case 5 -> new Write("delete", CONFIGURATION.request("DELETE", object), state -> done(ABSENT));
+                default -> promote(object, known.hasRelease() ? known.gray() : md5);
+            };
+        }
+
+        /** A repetition succeeds too. */
+        private Write promote(int object, String md5) {
+            String promoted = Texts.only(md5).state();
+            return new Write(
+                    "promote " + md5,
+                    new Request(
+                            "POST",
+                            "/v3/admin/cs/config/gray/promote",
+                            request("POST", object, "grayMd5", md5).parameters()),
+                    state -> Texts.of(state).gray().equals(md5) || state.equals(promoted)
+                            ? done(promoted)
+                            : declined(state));
+        }
+
+        private Function<String, Effect> ifReleased(UnaryOperator<Texts> change) {
+            return state -> Texts.of(state).hasRelease()
+                    ? done(change.apply(Texts.of(state)).state())
+                    : declined(state);
+        }
+
+        @Override
+        List<Object> key(int object) {
+            return Stream.concat(CONFIGURATION.key(object).stream(), Stream.of("grayName", "some"))
+                    .toList();
+        }
+
+        @Override
+        @Nullable
+        String shown(Function<Request, Answer> member, int object) {
+            String plain = CONFIGURATION.shown(member, object);
+            Answer releases = member.apply(read(object));
+            if (plain == null || releases.status() != 200) {
+                return null;
+            }
+            JsonNode release = releases.data().path(0);
+            return (release.isMissingNode()
+                            ? Texts.only(plain)
+                            : new Texts(
+                                    plain,
+                                    CONFIGURATION.state(release),
+                                    release.required("percent").asString()))
+                    .state();
         }
     },
 
@@ -364,6 +445,26 @@ enum Stored {
     /** A request with what it must do to each state. */
     record Write(String description, Request request, Function<String, Effect> specification) {}
 
+    /** The MD5s of an entry's plain text and of its gray release, and the release's percentage; each may be absent. */
+    private record Texts(String plain, String gray, String percent) {
+        static Texts only(String plain) {
+            return new Texts(plain, ABSENT, ABSENT);
+        }
+
+        static Texts of(String state) {
+            String[] words = state.split(" ", -1);
+            return words.length == 1 ? only(state) : new Texts(words[0], words[1], words[2]);
+        }
+
+        boolean hasRelease() {
+            return !gray.equals(ABSENT);
+        }
+
+        String state() {
+            return hasRelease() ? plain + " " + gray + " " + percent : plain;
+        }
+    }
+
     private final String path;
     private final String declining;
 
@@ -410,8 +511,10 @@ enum Stored {
                 .orElse(ABSENT);
     }
 
-    /** Returns the state that the answer to {@link #read} shows, or null if the member did not say. */
-    final @Nullable String shown(Answer answer, int object) {
+    /** Returns the state that a member shows, or null if it did not say. */
+    @Nullable
+    String shown(Function<Request, Answer> member, int object) {
+        Answer answer = member.apply(read(object));
         if (answer.status() == 200) {
             return state(answer.data(), object);
         }

@@ -159,9 +159,8 @@ final class Writers implements AutoCloseable {
             try {
                 // A write with an unknown outcome may still be committed between the reads.
                 Await.until("equal state", SETTLED, () -> {
-                    members.forEach(member -> states.put(
-                            member,
-                            history.kind.shown(send(member, history.kind.read(history.object)), history.object)));
+                    members.forEach(member ->
+                            states.put(member, history.kind.shown(request -> send(member, request), history.object)));
                     return !states.containsValue(null) && new HashSet<>(states.values()).size() == 1;
                 });
             } catch (AssertionError e) {
@@ -174,7 +173,7 @@ final class Writers implements AutoCloseable {
     /** Call after {@link #readFinalState}; fails unless all members keep the same versions of every entry. */
     void compareVersions() {
         for (History history : histories()) {
-            if (history.kind == Stored.CONFIGURATION) {
+            if (history.kind == Stored.CONFIGURATION || history.kind == Stored.GRAY_RELEASE) {
                 Map<String, @Nullable JsonNode> kept = new TreeMap<>();
                 try {
                     Await.until("equal versions", SETTLED, () -> {
