@@ -46,6 +46,7 @@ public final class NamespaceNetwork implements HostNetwork {
     private final Set<Integer> slow = new TreeSet<>();
     private final Set<Integer> unplugged = new TreeSet<>();
     private int places;
+    private boolean closed;
 
     private NamespaceNetwork(int number) {
         this.number = number;
@@ -219,7 +220,11 @@ public final class NamespaceNetwork implements HostNetwork {
 
     @Override
     public void close() {
-        clear(number);
+        // Several clusters may share this network, and its number may since be another's.
+        if (!closed) {
+            closed = true;
+            clear(number);
+        }
     }
 
     private void refilter(int node) {
@@ -281,7 +286,8 @@ public final class NamespaceNetwork implements HostNetwork {
         return bridge + "v" + node;
     }
 
-    private String host(int node) {
+    /** Returns the address that a node has, or will have. */
+    public String host(int node) {
         return NET + number + "." + lastByte(node);
     }
 
