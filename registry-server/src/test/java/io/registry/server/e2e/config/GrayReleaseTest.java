@@ -118,6 +118,7 @@ class GrayReleaseTest {
         assertThat(outside.join()).startsWith("a%02G");
     }
 
+    /** CFG-69: a write with betaIps or a tag never changes the plain text. */
     @Test
     void betaBeatsTagAndOnlyARequestedTagHasNoFallback() {
         Listener beta = new Listener("10.0.0.1");
