@@ -147,6 +147,11 @@ class LogErasureTest {
             var division = member.server().getDivision(member.machine().getGroupId());
             Segments segments = new Segments(member.server(), member.machine().getGroupId());
             long last = segments.lastIndex();
+            // No snapshot is loaded here, so Ratis would look for a deleted entry without end.
+            Await.until(
+                    "applied",
+                    STATED,
+                    () -> member.machine().getLastAppliedTermIndex().getIndex() >= last);
             Thread install = new Thread(() -> {
                 synchronized (division) {
                     member.machine().pause();
