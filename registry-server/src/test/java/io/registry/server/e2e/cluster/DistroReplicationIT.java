@@ -171,6 +171,9 @@ class DistroReplicationIT {
     void acknowledgedCallsOverHttpShowWhereTheyWereMadeWhicheverMemberIsResponsible() {
         for (int port = 1; port <= 12; port++) {
             TestServer asked = cluster.node(port % 3);
+            int earlier = port - 1;
+            // Those were made on other members, and may still be on their way.
+            Await.until("the earlier ones", SOON, () -> shown(asked, "beating") == earlier);
             instance(asked, "POST", port);
             assertThat(shown(asked, "beating")).isEqualTo(port);
         }

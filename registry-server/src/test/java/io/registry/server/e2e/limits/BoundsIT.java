@@ -126,6 +126,8 @@ class BoundsIT {
         rows.put("Override metadata", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));
         rows.put("Overrides per service", shownBy("KeptTextsTest"));
         rows.put("Drained addresses", shownBy("DrainTest"));
+        rows.put("[Zones](../traffic.md)", shownBy("TrafficBoundsTest"));
+        rows.put("Traffic rules", shownBy("TrafficBoundsTest"));
         rows.put("Selector expression", holds(20, 8, "selector expression: \\d+ char.*4096", BoundsIT::selected));
         rows.put("Health check path", holds(20, 8, "healthChecker path: \\d+ char.*2048", i -> checked("path", i)));
         rows.put(
