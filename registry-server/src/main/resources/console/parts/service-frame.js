@@ -54,7 +54,8 @@ export function serviceHeading(service, detail, tab) {
     [t('traffic'), to('traffic')],
     [t('serviceSettings'), to('settings')],
   ];
-  if (summary?.ephemeral === false) links.splice(2, 0, [t('healthChecks'), to('checks')]);
+  // Last, because it appears only once the service has loaded, and must not move a tab under the pointer.
+  if (summary?.ephemeral === false) links.push([t('healthChecks'), to('checks')]);
   return [
     heading(
       service.serviceName,
