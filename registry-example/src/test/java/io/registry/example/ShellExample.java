@@ -22,8 +22,8 @@ record ShellExample(String place, String command, String output) {
     private static final String SHOWN_SERVER = "http://127.0.0.1:8848/";
 
     /** None of these commands starts a server or calls a second one. */
-    private static final Pattern OWN =
-            Pattern.compile("\\$ bin/registry (config|token|drain|undrain|disable|enable) (?!.*--server).*");
+    private static final Pattern OWN = Pattern.compile(
+            "\\$ bin/registry (config|token|drain|undrain|disable|enable|zone|traffic) (?!.*--server).*");
 
     /** None of these options can send a request elsewhere. */
     private static final Set<String> FLAGS = Set.of("-NG");
