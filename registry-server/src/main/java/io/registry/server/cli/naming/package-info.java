@@ -1,4 +1,4 @@
-/** The commands that show services and instances, and take them out of traffic. */
+/** The commands that show services and instances, take them out of traffic, and set zones and traffic rules. */
 @NullMarked
 package io.registry.server.cli.naming;
 
