@@ -14,7 +14,6 @@ import io.registry.server.core.persistent.TrafficRule;
 import io.registry.server.core.persistent.Zone;
 import io.registry.server.core.service.Zones;
 import io.registry.server.net.ip.IpNetworks;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -79,12 +78,7 @@ public final class TrafficOperator {
     }
 
     static void checkNetwork(String parameter, String network) {
-        try {
-            check(network.length() <= Names.IP_MAX, parameter, network, NETWORK);
-            IpNetworks.of(List.of(network));
-        } catch (IllegalArgumentException e) {
-            throw refusal(parameter, network, NETWORK);
-        }
+        check(network.length() <= Names.IP_MAX && IpNetworks.isNetwork(network), parameter, network, NETWORK);
     }
 
     /** Removes a zone, and returns whether it existed. */

@@ -91,19 +91,12 @@ public final class GrayRules {
             throw invalid(parameter, expression, expected);
         }
         for (String each : addresses) {
-            if (!isNetwork(each) && !(orHostNames && HOST_NAME.matcher(each).matches())) {
+            if (!IpNetworks.isNetwork(each)
+                    && !(orHostNames && HOST_NAME.matcher(each).matches())) {
                 throw invalid(parameter, each, expected);
             }
         }
         return String.join(",", addresses);
-    }
-
-    private static boolean isNetwork(String text) {
-        try {
-            return !IpNetworks.of(List.of(text)).isEmpty();
-        } catch (IllegalArgumentException malformed) {
-            return false;
-        }
     }
 
     private static String labels(String expression) {

@@ -4,11 +4,11 @@ import io.registry.api.model.Instance;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Zone;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** An immutable set of drains, indexed by address. */
 public final class Drains {
@@ -16,7 +16,7 @@ public final class Drains {
     static final Drains NONE = new Drains(List.of(), Zones.NONE);
 
     private final List<Drain> all;
-    private final Map<String, Map<Integer, Drain>> byIpAndPort = new HashMap<>();
+    private final Map<String, Set<Integer>> portsByIp = new HashMap<>();
     private final Set<String> drainedZones;
     private final Zones zones;
 
@@ -35,9 +35,7 @@ public final class Drains {
                 .toList());
         for (Drain drain : all) {
             for (Drain.Address address : drain.addresses()) {
-                byIpAndPort
-                        .computeIfAbsent(address.ip(), ip -> new HashMap<>(2))
-                        .merge(address.port(), drain, Drains::later);
+                portsByIp.computeIfAbsent(address.ip(), ip -> new HashSet<>(2)).add(address.port());
             }
         }
     }
@@ -46,40 +44,27 @@ public final class Drains {
         return all;
     }
 
-    /** Returns the drain that names an address, or null. Of several, returns the one that ends last. */
-    public @Nullable Drain at(String ip, int port) {
-        Map<Integer, Drain> byPort = byIpAndPort.get(ip);
-        if (byPort == null) {
-            return null;
-        }
-        Drain host = byPort.get(Drain.Address.ALL_PORTS);
-        Drain exact = byPort.get(port);
-        if (host == null) {
-            return exact;
-        }
-        return exact == null ? host : later(host, exact);
+    private boolean names(String ip, int port) {
+        Set<Integer> ports = portsByIp.getOrDefault(ip, Set.of());
+        return ports.contains(Drain.Address.ALL_PORTS) || ports.contains(port);
     }
 
     /** Takes the instance with its overrides, since those can change its zone. */
     public boolean covers(Instance instance) {
         return !all.isEmpty()
-                && (at(instance.ip(), instance.port()) != null
+                && (names(instance.ip(), instance.port())
                         || !networks.ofAddress(instance).isEmpty()
                         || !drainedZones.isEmpty() && drainedZones.contains(zones.of(instance)));
     }
 
     /** Returns whether a drain names a host, or a network or zone that its address is in. */
     public boolean concerns(String ip) {
-        return byIpAndPort.containsKey(ip) || networks.at(ip) != null || drainedZones.contains(zones.at(ip));
+        return portsByIp.containsKey(ip) || networks.at(ip) != null || drainedZones.contains(zones.at(ip));
     }
 
     /** Returns whether this is the index of these drains and zones. */
     @SuppressWarnings("ReferenceEquality") // zones are compared by identity
     boolean isOf(List<Drain> drains, Zones present) {
         return all.equals(drains) && (drainedZones.isEmpty() || zones == present);
-    }
-
-    private static Drain later(Drain first, Drain second) {
-        return second.endMillis() > first.endMillis() ? second : first;
     }
 }

@@ -42,6 +42,16 @@ public final class IpNetworks {
         return new IpNetworks(cidrs.stream().map(IpNetworks::network).toList());
     }
 
+    /** Returns whether {@link #of} takes a text. */
+    public static boolean isNetwork(String text) {
+        try {
+            network(text);
+            return true;
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
     static Network network(String cidr) {
         int slash = cidr.indexOf('/');
         String host = slash < 0 ? cidr : cidr.substring(0, slash);

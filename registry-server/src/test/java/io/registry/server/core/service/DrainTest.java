@@ -145,8 +145,8 @@ class DrainTest extends Publishers {
         registerAt("second", instance(IP, 81));
         Drain host = drain(HOST, 1);
         Drain client = drain(new DrainOperator.OfClient("client0"), 0);
-        assertThat(core.services.drains().at(IP, 80)).isEqualTo(client);
-        assertThat(core.services.drains().at(IP, 81)).isEqualTo(host);
+        assertThat(drains.list()).containsExactlyInAnyOrder(host, client);
+        assertThat(served(orders)).isEmpty();
 
         core.time.advance(SECOND);
 
