@@ -123,8 +123,9 @@ function removeRule(rule) {
 }
 
 /** @param {ZoneSize} zone @param {boolean} nearby */
-function zoneState({spills, largeEnough}, nearby) {
+function zoneState({spills, largeEnough, missingClusters}, nearby) {
   if (spills) return badge('warn', t('zoneSpills'));
+  if (missingClusters) return badge('warn', t('zoneLacksClusters', missingClusters.join(', ')));
   return largeEnough
     ? badge('good', t(nearby ? 'zoneServesAlone' : 'zoneLargeEnough'))
     : badge('plain', t('zoneTooSmall'));

@@ -222,6 +222,7 @@ export default {
   zoneExists: 'A zone of this name exists. Edit that one.',
   removeZoneEffect: 'Its networks then belong to no zone, or to one with a wider network, in all namespaces.',
   zoneSpills: 'Spills into other zones',
+  zoneLacksClusters: 'Lacks cluster {0}',
   zoneServesAlone: 'Serves alone',
   zoneLargeEnough: 'Large enough',
   zoneTooSmall: 'Too small',

@@ -210,6 +210,7 @@ export default {
   zoneExists: '已有同名可用区，请直接编辑。',
   removeZoneEffect: '之后在所有命名空间中，这些网段不属于任何可用区，或属于网段更大的可用区。',
   zoneSpills: '溢出到其他可用区',
+  zoneLacksClusters: '缺少集群 {0}',
   zoneServesAlone: '独立承载',
   zoneLargeEnough: '规模足够',
   zoneTooSmall: '规模不足',

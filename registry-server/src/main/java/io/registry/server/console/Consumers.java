@@ -98,7 +98,7 @@ final class Consumers {
         boolean shownTo(SubscriptionState state) {
             return instances.stream()
                     .anyMatch(each -> admits(state.clusters(), each.cluster())
-                            && view.shows(each, view.onlyZone(Selection.of(state.clusters(), state.viewer()))));
+                            && view.shows(each, view.zoneFilter(Selection.of(state.clusters(), state.viewer()))));
         }
     }
 

@@ -11,6 +11,7 @@ import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Viewer;
+import io.registry.server.core.service.ZoneFilter;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -137,7 +138,12 @@ final class ExplainRoutes {
         }
         Selection selection = subscription == null
                 ? Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer))
-                : Selection.of(subscription.clusters(), Viewer.of(subscription.zone(), subscription.ip()));
+                : Selection.of(
+                        subscription.clusters(),
+                        Viewer.of(
+                                subscription.zone(),
+                                subscription.ip(),
+                                subscription.protocol().equals("grpc")));
         ServiceView view = services.viewOrAbsent(service);
         // The address may be registered in several clusters; the one that comes closest to serving decides.
         InstanceRows.Row instance = instances.of(service).stream()
@@ -176,11 +182,18 @@ final class ExplainRoutes {
         return switch (reason) {
             case OTHER_ZONE ->
                 name + " has nearby=true, the instance is in zone "
-                        + services.zones().of(instance) + ", and zone " + view.onlyZone(selection)
+                        + services.zones().of(instance) + ", and zone " + view.zoneOf(selection.viewer())
                         + " is large enough.";
             case WARMING ->
                 name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and the weight is now "
                         + view.warmed(instance).weight() + " of " + instance.weight() + ".";
+            case SERVING -> {
+                ZoneFilter filter = view.zoneFilter(selection);
+                yield filter != null && filter.missingClusters().contains(instance.cluster())
+                        ? name + " has nearby=true, but zone " + filter.zone() + " has no serving instance of cluster "
+                                + instance.cluster() + "."
+                        : "";
+            }
             default -> "";
         };
     }
@@ -201,7 +214,7 @@ final class ExplainRoutes {
 
     private static Reason usable(InstanceRows.Row row, ServiceView view, Selection selection) {
         Instance instance = view.instance(row.ip(), row.port(), row.clusterName());
-        if (instance != null && !view.shows(instance, view.onlyZone(selection))) {
+        if (instance != null && !view.shows(instance, view.zoneFilter(selection))) {
             return Reason.OTHER_ZONE;
         }
         InstanceRows.Settings shown = Objects.requireNonNull(row.shown());

@@ -7,6 +7,7 @@ import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServicePayload;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Viewer;
+import io.registry.server.core.service.ZoneFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ final class ServiceAnswers {
     private final RecordFactory records;
 
     /** The empty cluster stands for all. A query's zone is a defined one, so their number is bounded. */
-    private record Shown(String cluster, @Nullable String onlyZone) {}
+    private record Shown(String cluster, @Nullable ZoneFilter zoneFilter) {}
 
     private final Map<Shown, InstanceRecords> built = new ConcurrentHashMap<>(2);
 
@@ -69,15 +70,15 @@ final class ServiceAnswers {
     }
 
     private InstanceRecords of(Selection selection) {
-        Shown shown = new Shown(selection.clusters(), view.onlyZone(selection));
+        Shown shown = new Shown(selection.clusters(), view.zoneFilter(selection));
         InstanceRecords known = built.get(shown);
-        return known != null ? known : built.computeIfAbsent(shown, any -> build(selection, shown.onlyZone()));
+        return known != null ? known : built.computeIfAbsent(shown, any -> build(selection, shown.zoneFilter()));
     }
 
     /** Filters afterwards, as Nacos's clients do: a list of only the healthy would bypass the protection threshold. */
-    private InstanceRecords build(Selection selection, @Nullable String onlyZone) {
+    private InstanceRecords build(Selection selection, @Nullable ZoneFilter zoneFilter) {
         ServicePayload listed = view.payload(selection);
-        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold(), onlyZone);
+        Map<InstanceKey, List<Instance>> replicas = servingReplicas(listed.reachProtectionThreshold(), zoneFilter);
         List<Instance> callable = listed.snapshot().instances().stream()
                 .map(InstanceBytes::instance)
                 .filter(instance -> instance.healthy() && instance.weight() > 0)
@@ -87,13 +88,13 @@ final class ServiceAnswers {
     }
 
     /** The list has one instance for a host name and port, but each of Eureka's replicas there has its own IP address. */
-    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo, @Nullable String onlyZone) {
+    private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo, @Nullable ZoneFilter zoneFilter) {
         if (!view.ephemeral()) {
             return Map.of();
         }
         return view.eurekaInstances().stream()
                 .map(view::withOverrides)
-                .filter(replica -> view.shows(replica, onlyZone))
+                .filter(replica -> view.shows(replica, zoneFilter))
                 .map(view::warmed)
                 .filter(replica -> (replica.healthy() || unhealthyToo) && replica.enabled() && replica.weight() > 0)
                 .collect(Collectors.groupingBy(Instance::key));

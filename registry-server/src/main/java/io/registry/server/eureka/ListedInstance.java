@@ -7,6 +7,7 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Viewer;
+import io.registry.server.core.service.ZoneFilter;
 import io.registry.server.eureka.InstanceInfo.DataCenter;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
@@ -60,8 +61,8 @@ record ListedInstance(
             others.keySet().removeAll(covered);
             others.values().forEach(each -> listed.add(of(service, each, isHealthy(view, selection, each))));
         }
-        String onlyZone = view.onlyZone(selection);
-        listed.removeIf(each -> !view.shows(each.instance(), onlyZone));
+        ZoneFilter zoneFilter = view.zoneFilter(selection);
+        listed.removeIf(each -> !view.shows(each.instance(), zoneFilter));
         return listed;
     }
 

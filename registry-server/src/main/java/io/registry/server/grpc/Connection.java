@@ -145,7 +145,7 @@ final class Connection {
         // By its name, since a mirror of an earlier version knows nothing of zones.
         everything = application.equals(MirrorIds.APPLICATION)
                 ? Selection.ALL
-                : Selection.of("", Viewer.of(details.zone(), details.remoteIp()));
+                : Selection.of("", Viewer.of(details.zone(), details.remoteIp(), /* filtersClusters= */ true));
         limit = joinedLimit;
     }
 

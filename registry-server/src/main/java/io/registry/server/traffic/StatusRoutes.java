@@ -20,6 +20,7 @@ import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -30,6 +31,8 @@ final class StatusRoutes {
 
     /** Instances may name any number of zones, and all may be new. */
     private static final int ROWS_MAX = 1_000;
+
+    private static final int CLUSTERS_MAX = 10;
 
     /**
      * The traffic of a service. The lists hold the first rows.
@@ -53,8 +56,16 @@ final class StatusRoutes {
      *
      * @param largeEnough whether it could serve its consumers alone, also while {@code nearby} is off
      * @param spills whether {@code nearby} is on, and its consumers are shown other zones that can be called
+     * @param missingClusters the first of those that a zone that is large enough has to call elsewhere; absent if none
      */
-    record ZoneSize(String name, int instances, int callable, double weight, boolean largeEnough, boolean spills) {}
+    record ZoneSize(
+            String name,
+            int instances,
+            int callable,
+            double weight,
+            boolean largeEnough,
+            boolean spills,
+            @Nullable List<String> missingClusters) {}
 
     /**
      * An instance that has not reached its weight.
@@ -110,13 +121,17 @@ final class StatusRoutes {
 
     private static ZoneSize row(String zone, ZoneSizes sizes) {
         ZoneSizes.Size size = sizes.of(zone);
+        Set<String> missing = sizes.isLargeEnough(zone) ? sizes.missingClusters(zone) : Set.of();
         return new ZoneSize(
                 zone,
                 size.instances(),
                 size.callable(),
                 rounded(size.weight()),
                 sizes.isLargeEnough(zone),
-                sizes.spills(zone));
+                sizes.spills(zone),
+                missing.isEmpty()
+                        ? null
+                        : missing.stream().sorted().limit(CLUSTERS_MAX).toList());
     }
 
     private static WarmingRow row(Instance instance, Warming warming) {

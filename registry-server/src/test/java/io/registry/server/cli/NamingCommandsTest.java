@@ -100,6 +100,12 @@ class NamingCommandsTest {
                 .contains(
                         "nearby from 1 instances and 70%, warm-up 3600s",
                         "cli-east 1 1 1.0 large enough", "cli-west 0 0 0.0 spills", "127.62.1.2:80 0.1 1.0");
+        client.batch(
+                "stock",
+                List.of(
+                        NamingClient.instance("127.62.1.1", 80),
+                        NamingClient.instance("127.62.2.1", 80, "clusterName", "batch")));
+        assertThat(shell.ok("traffic show G1@@stock")).contains("large enough, but lacks cluster batch");
         assertThat(shell.ok("traffic set G1@@orders")).isEqualTo("G1@@orders: all zones, no warm-up\n");
         assertThat(shell.ok("traffic list").lines()).hasSize(3);
         assertThat(shell.run("traffic set G1@@orders --nearby --min-percent 101")

@@ -96,6 +96,38 @@ class TrafficIT {
     }
 
     @Test
+    void theSubscribersOfAClusterFollowItIntoAnotherZone() {
+        TestServer server = open(TestServer.start());
+        AdminHttp admin = new AdminHttp(server);
+        admin.send("PUT", "/v3/admin/ns/zone", "name", "east", "networks", "127.0.0.1,127.61.0.0/24");
+        admin.send("PUT", "/v3/admin/ns/zone", "name", "west", "networks", "127.62.0.0/24");
+        admin.send("PUT", TRAFFIC, "nearby", true, "minInstances", 1);
+        open(NamingClient.on(server.port()))
+                .group(GROUP)
+                .batch(
+                        SERVICE,
+                        List.of(
+                                NamingClient.instance("127.61.0.1", 80),
+                                NamingClient.instance("127.62.0.2", 80, "clusterName", "batch")));
+        NamingClient near = open(NamingClient.on(server.port())).group(GROUP);
+        near.register(SERVICE, NamingClient.instance("127.61.0.2", 80, "clusterName", "batch"));
+        List<NacosClient> clients = VERSIONS.stream()
+                .map(version -> open(NacosClient.start(version, server.address())))
+                .toList();
+        for (NacosClient client : clients) {
+            client.subscribe(GROUP, SERVICE, "batch", SERVICE);
+            Await.until("it has its own zone", SOON, () -> last(client).equals(List.of("127.61.0.2")));
+        }
+
+        near.connection().abandon();
+
+        for (NacosClient client : clients) {
+            Await.until("it has the other zone", SOON, () -> last(client).equals(List.of("127.62.0.2")));
+            assertThat(client.lists(SERVICE)).noneMatch(List::isEmpty);
+        }
+    }
+
+    @Test
     void theShareOfANewInstanceFollowsTheSteps() {
         TestServer server = open(TestServer.start());
         NacosClient provider = open(NacosClient.start(ClientVersion.V2_5, server.address()));

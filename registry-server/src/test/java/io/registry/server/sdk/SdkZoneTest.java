@@ -14,6 +14,7 @@ import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,9 +50,8 @@ class SdkZoneTest {
         new AdminHttp(server).send("DELETE", "/v3/admin/ns/traffic", "serviceName", service);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aConsumerIsShownWhatWasRegisteredInItsZone(Transport transport, TestServer server) {
+    @BeforeEach
+    void setTheRule(TestServer server) {
         new AdminHttp(server)
                 .send(
                         "PUT",
@@ -64,6 +64,33 @@ class SdkZoneTest {
                         1,
                         "minPercent",
                         0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClusterThatRunsOnlyInAnotherZoneIsFound(Transport transport, TestServer server) {
+        try (NamingService east = client(server, transport, "east");
+                NamingService west = client(server, transport, "west")) {
+            east.registerInstance(service, "127.0.0.2", 1);
+            west.batchRegisterInstance(
+                    service,
+                    "",
+                    List.of(
+                            Instance.of("127.0.0.2", 2),
+                            Instance.of("127.0.0.2", 3).withCluster("batch")));
+
+            assertThat(east.getAllInstances(service, "", List.of("batch"), true))
+                    .extracting(Instance::port)
+                    .containsExactly(3);
+            assertThat(east.getAllInstances(service, "", List.of("DEFAULT"), true))
+                    .extracting(Instance::port)
+                    .containsExactly(1);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aConsumerIsShownWhatWasRegisteredInItsZone(Transport transport, TestServer server) {
         try (NamingService east = client(server, transport, "east");
                 NamingService west = client(server, transport, "eu:west");
                 NamingService all = client(server, transport, "*")) {

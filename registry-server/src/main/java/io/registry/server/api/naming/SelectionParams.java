@@ -1,5 +1,6 @@
 package io.registry.server.api.naming;
 
+import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.Viewer;
 import io.registry.server.http.HttpCall;
@@ -34,6 +35,6 @@ final class SelectionParams {
         return new Selection(
                 params.get(clusters),
                 params.get(InstanceParams.HEALTHY_ONLY),
-                Viewer.of(params.get(ZONE), call.remoteAddress()));
+                Viewer.of(params.get(ZONE), call.remoteAddress(), ConnectionDetails.isOwnClient(call.agent())));
     }
 }

@@ -12,6 +12,7 @@ import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import java.io.IOException;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -119,6 +120,12 @@ public final class TrafficCommands {
         }
 
         private static String state(JsonNode zone) {
+            if (zone.has("missingClusters")) {
+                return zone.path("missingClusters")
+                        .valueStream()
+                        .map(JsonNode::asString)
+                        .collect(Collectors.joining(",", "large enough, but lacks cluster ", ""));
+            }
             return zone.path("spills").asBoolean(false)
                     ? "spills"
                     : zone.path("largeEnough").asBoolean(false) ? "large enough" : "too small";

@@ -26,6 +26,11 @@ public record ConnectionDetails(
         labels = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(labels));
     }
 
+    /** Returns whether a {@link #version} or a user agent is that of this project's client. */
+    public static boolean isOwnClient(String agent) {
+        return agent.startsWith("Registry-Java-Client:");
+    }
+
     /** Returns the zone that the client names, or empty. Clients put a prefix before an application's labels. */
     public String zone() {
         return labels.getOrDefault("app_zone", labels.getOrDefault("zone", "")).strip();

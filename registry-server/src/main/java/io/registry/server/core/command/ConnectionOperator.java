@@ -43,9 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionOperator {
 
-    /** This project's client names an arbitrary instance to deregister its whole publication. */
-    private static final String OWN_CLIENT = "Registry-Java-Client:";
-
     private final RegistryLoop loop;
     private final ClientManager clients;
     private final ServiceManager services;
@@ -201,10 +198,11 @@ public final class ConnectionOperator {
         });
     }
 
-    /** Returns the rest of a batch; empty if the address is not in it or the client is {@link #OWN_CLIENT}. */
+    /** Returns the rest of a batch; empty if the address is not in it or the client is our own. */
     private List<InstanceBytes> others(ClientId client, Publication own, String ip, int port) {
         ConnectionDetails details = clients.details(client);
-        if (details != null && details.version().startsWith(OWN_CLIENT)) {
+        // This project's client names an arbitrary instance to deregister its whole publication.
+        if (details != null && ConnectionDetails.isOwnClient(details.version())) {
             return List.of();
         }
         List<InstanceBytes> others = own.instances().stream()

@@ -46,13 +46,13 @@ public final class ServiceView {
     /**
      * A normalized {@link Selection}, so that equivalent requests share a payload.
      *
-     * @param zone the only zone that is shown; null for all
+     * @param zone null for all zones
      * @param warm whether new instances have the weight of their step
      */
     private record Filter(
             Set<String> clusters,
             boolean healthyOnly,
-            @Nullable String zone,
+            @Nullable ZoneFilter zone,
             boolean warm) {
         boolean takes(Instance instance) {
             return (!healthyOnly || instance.healthy()) && clusters.contains(instance.cluster());
@@ -257,7 +257,7 @@ public final class ServiceView {
         }
         Set<String> all = clusters();
         Set<String> chosen = chosen(clusters);
-        String zone = routed ? onlyZone(chosen, selection.viewer()) : null;
+        ZoneFilter zone = routed ? zoneFilter(chosen, selection) : null;
         boolean warm = routed && !state.routing().warming().isEmpty();
         if (chosen.size() == all.size() && !healthyOnly && zone == null && !warm) {
             return whole();
@@ -282,19 +282,28 @@ public final class ServiceView {
         return rule().nearby() ? viewer.zone(state.routing().zones()) : null;
     }
 
-    /** Returns the only zone that a consumer is shown, beside the instances without a zone; null if it is shown all. */
-    public @Nullable String onlyZone(Selection selection) {
-        return rule().nearby() ? onlyZone(chosen(selection.clusters()), selection.viewer()) : null;
+    /** Returns what keeps a consumer in its zone, or null if it is shown all zones. */
+    public @Nullable ZoneFilter zoneFilter(Selection selection) {
+        return rule().nearby() ? zoneFilter(chosen(selection.clusters()), selection) : null;
     }
 
-    private @Nullable String onlyZone(Set<String> chosen, Viewer viewer) {
-        String zone = zoneOf(viewer);
-        return zone != null && zoned().sizes(chosen).confines(zone) ? zone : null;
+    private @Nullable ZoneFilter zoneFilter(Set<String> chosen, Selection selection) {
+        String zone = zoneOf(selection.viewer());
+        if (zone == null) {
+            return null;
+        }
+        ZoneSizes sizes = zoned().sizes(chosen);
+        if (!sizes.confines(zone)) {
+            return null;
+        }
+        boolean choosesLater =
+                selection.clusters().isEmpty() && selection.viewer().filtersClusters();
+        return new ZoneFilter(zone, choosesLater ? sizes.missingClusters(zone) : Set.of());
     }
 
-    /** Returns whether an instance is shown to the consumers that have this {@link #onlyZone}. */
-    public boolean shows(Instance instance, @Nullable String onlyZone) {
-        return onlyZone == null || ZonedInstances.shows(state.routing().zones().of(instance), onlyZone);
+    /** Returns whether an instance is shown to the consumers that have this {@link #zoneFilter}. */
+    public boolean shows(Instance instance, @Nullable ZoneFilter filter) {
+        return filter == null || filter.shows(state.routing().zones().of(instance), instance.cluster());
     }
 
     /** Returns the sizes by which the rule decides for consumers of all clusters. */
@@ -377,7 +386,7 @@ public final class ServiceView {
         List<InstanceBytes> chosen = new ArrayList<>();
         int healthy = 0;
         for (InstanceBytes candidate :
-                filter == null || filter.zone() == null ? all() : zoned().shownTo(filter.zone())) {
+                filter == null || filter.zone() == null ? all() : zoned().shownBy(filter.zone())) {
             Instance instance = candidate.instance();
             if (instance.enabled() && (filter == null || filter.takes(instance))) {
                 chosen.add(filter != null && filter.warm() ? warmed(candidate) : candidate);

@@ -14,27 +14,41 @@ public final class Viewer {
     public static final String WHOLE_ZONE = "*";
 
     /** Is shown all instances with their registered weights, whatever the rule. */
-    public static final Viewer WHOLE = new Viewer(WHOLE_ZONE, "");
+    public static final Viewer WHOLE = new Viewer(WHOLE_ZONE, "", false);
 
     private record Found(Zones among, @Nullable String zone) {}
 
     private final String claimed;
     private final String address;
+    private final boolean filtersClusters;
     private volatile @Nullable Found found;
 
-    private Viewer(String claimed, String address) {
+    private Viewer(String claimed, String address, boolean filtersClusters) {
         this.claimed = claimed;
         this.address = address;
+        this.filtersClusters = filtersClusters;
     }
 
     /**
-     * Returns a consumer.
+     * Returns a consumer that tells the server which clusters it wants.
      *
      * @param claimed the zone that it names; if null or empty, its address decides
      * @param address any text; only an IP address can lie in a zone
      */
     public static Viewer of(@Nullable String claimed, String address) {
-        return WHOLE_ZONE.equals(claimed) ? WHOLE : new Viewer(claimed == null ? "" : claimed, address);
+        return of(claimed, address, false);
+    }
+
+    /** As {@link #of(String, String)}, for a consumer that possibly {@link #filtersClusters}. */
+    public static Viewer of(@Nullable String claimed, String address, boolean filtersClusters) {
+        return WHOLE_ZONE.equals(claimed)
+                ? WHOLE
+                : new Viewer(claimed == null ? "" : claimed, address, filtersClusters);
+    }
+
+    /** Returns whether the client may ask for all clusters while its application calls only some of them. */
+    boolean filtersClusters() {
+        return filtersClusters;
     }
 
     public boolean seesWhole() {
@@ -57,7 +71,10 @@ public final class Viewer {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Viewer that && claimed.equals(that.claimed) && address.equals(that.address);
+        return other instanceof Viewer that
+                && claimed.equals(that.claimed)
+                && address.equals(that.address)
+                && filtersClusters == that.filtersClusters;
     }
 
     @Override

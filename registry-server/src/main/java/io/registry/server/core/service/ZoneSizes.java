@@ -6,11 +6,13 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.persistent.TrafficRule;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The zones of some instances, and which of them are large enough to serve their consumers alone. It counts registered
@@ -41,6 +43,8 @@ public final class ZoneSizes {
 
     private final TrafficRule rule;
     private final Map<String, Size> byZone = new HashMap<>();
+    private final Map<String, Set<String>> callableClustersByZone = new HashMap<>();
+    private final Set<String> neededClusters = new HashSet<>();
     private final Size unzoned;
     private final int callable;
     private final double neededWeight;
@@ -63,9 +67,19 @@ public final class ZoneSizes {
             if (instance.enabled() && counted.test(instance)) {
                 boolean serves = ServiceView.takesTraffic(instance)
                         && (retained.isEmpty() || !retained.contains(instance.key()));
-                byZone.merge(zones.get(i), new Size(1, serves ? 1 : 0, serves ? instance.weight() : 0), Size::plus);
+                String zone = zones.get(i);
+                byZone.merge(zone, new Size(1, serves ? 1 : 0, serves ? instance.weight() : 0), Size::plus);
+                if (serves) {
+                    callableClustersByZone
+                            .computeIfAbsent(zone, any -> new HashSet<>())
+                            .add(instance.cluster());
+                }
+                if (ServiceView.takesTraffic(instance) && !instance.cluster().equalsIgnoreCase(zone)) {
+                    neededClusters.add(instance.cluster());
+                }
             }
         }
+        neededClusters.removeAll(callableClusters(""));
         unzoned = Objects.requireNonNullElse(byZone.remove(""), Size.EMPTY);
         int serving = 0;
         Size total = Size.EMPTY;
@@ -105,6 +119,23 @@ public final class ZoneSizes {
     /** Returns whether the zone is too small, and its consumers therefore call other zones. */
     public boolean spills(String zone) {
         return rule.nearby() && !isLargeEnough(zone) && callable > of(zone).callable();
+    }
+
+    /**
+     * Returns the clusters that can be called only in other zones. A cluster with the name of its zone stands for that
+     * place, and no other zone misses it.
+     */
+    public Set<String> missingClusters(String zone) {
+        Set<String> present = callableClusters(zone);
+        return present.containsAll(neededClusters)
+                ? Set.of()
+                : neededClusters.stream()
+                        .filter(each -> !present.contains(each))
+                        .collect(Collectors.toSet());
+    }
+
+    private Set<String> callableClusters(String zone) {
+        return callableClustersByZone.getOrDefault(zone, Set.of());
     }
 
     /** Returns whether the consumers of a zone are shown less than everything. */

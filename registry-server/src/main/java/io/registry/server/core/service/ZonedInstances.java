@@ -32,11 +32,6 @@ final class ZonedInstances {
         this.retained = retained;
     }
 
-    /** An instance without a zone is shown to all. */
-    static boolean shows(String zoneOfInstance, String onlyZone) {
-        return zoneOfInstance.isEmpty() || zoneOfInstance.equals(onlyZone);
-    }
-
     ZoneSizes sizes(Set<String> clusters) {
         ZoneSizes known = sizes.get(clusters);
         if (known == null) {
@@ -48,10 +43,10 @@ final class ZonedInstances {
         return known;
     }
 
-    List<InstanceBytes> shownTo(String zone) {
+    List<InstanceBytes> shownBy(ZoneFilter filter) {
         List<InstanceBytes> shown = new ArrayList<>();
         for (int i = 0; i < instances.size(); i++) {
-            if (shows(zones.get(i), zone)) {
+            if (filter.shows(zones.get(i), instances.get(i).instance().cluster())) {
                 shown.add(instances.get(i));
             }
         }

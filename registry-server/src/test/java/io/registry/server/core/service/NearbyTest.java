@@ -74,6 +74,39 @@ class NearbyTest extends TrafficFixture {
     }
 
     @Test
+    void aClientThatFiltersClustersIsPushedOneThatItsZoneHasLost() {
+        Viewer filtering = Viewer.of("east", "", true);
+        traffic.putRule(orders, NEARBY);
+        List<String> east = register("10.1.0.", 5);
+        register("10.2.0.", 5);
+        register("near", instance("10.1.1.1", 80).withCluster("batch"));
+        register("far", instance("10.2.1.1", 80).withCluster("batch"));
+        CoreFixture.Receiver consumer = subscribe("consumer", filtering);
+        assertThat(shown(filtering)).hasSize(6).containsAll(east).contains("10.1.1.1");
+
+        deregister("near");
+        assertThat(take(consumer)).hasSize(1);
+        assertThat(shown(filtering)).hasSize(6).containsAll(east).contains("10.2.1.1");
+        assertThat(shown(EAST)).isEqualTo(east);
+        assertThat(shown(Selection.of("DEFAULT,batch", filtering))).isEqualTo(east);
+
+        register("near", Instance.builder("10.1.1.1", 80).weight(0).build().withCluster("batch"));
+        assertThat(shown(filtering)).contains("10.2.1.1");
+
+        register("near", instance("192.0.2.1", 80).withCluster("batch"));
+        assertThat(shown(filtering)).hasSize(6).containsAll(east).contains("192.0.2.1");
+    }
+
+    @Test
+    void aClusterWithTheNameOfItsZoneStaysThere() {
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 0));
+        register("a", instance("10.1.0.1", 80).withCluster("EAST"));
+        register("b", instance("10.2.0.1", 80).withCluster("WEST"));
+
+        assertThat(shown(Viewer.of("east", "", true))).containsExactly("10.1.0.1");
+    }
+
+    @Test
     void retainedInstancesStayListedButDoNotKeepTheirZoneFromSpilling() {
         traffic.putRule(orders, NEARBY);
         List<String> east = register("10.1.0.", 10);

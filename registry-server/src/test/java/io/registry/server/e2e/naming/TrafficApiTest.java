@@ -81,6 +81,25 @@ class TrafficApiTest {
     }
 
     @Test
+    void aClusterThatAZoneLacksCanBeSeen() {
+        admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1);
+        try (NamingClient provider = NamingClient.on(server.port());
+                NamingClient east = consumer("127.61.9.7", "")) {
+            provider.batch(
+                    service,
+                    List.of(
+                            NamingClient.instance("127.61.0.1", 80),
+                            NamingClient.instance("127.62.0.1", 80, "clusterName", "batch")));
+            east.subscribe(service);
+
+            assertThat(explain("127.62.0.1", "consumer", "127.61.9.7"))
+                    .contains("zone east has no serving instance of cluster batch", "\"holds\":true");
+            assertThat(admin.send("GET", TRAFFIC + "/status", "serviceName", grouped))
+                    .contains("\"missingClusters\":[\"batch\"]");
+        }
+    }
+
+    @Test
     void aMirrorThatNamesNoZoneGetsAllInstancesWithTheirOwnWeights() {
         admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1, "warmUpSeconds", 3_600);
         try (NamingClient provider = NamingClient.on(server.port());

@@ -1,0 +1,15 @@
+package io.registry.server.core.service;
+
+import java.util.Set;
+
+/**
+ * What {@code nearby} leaves of a list: the instances of one zone, and those without a zone.
+ *
+ * @param missingClusters shown from all zones, see {@link ZoneSizes#missingClusters}
+ */
+public record ZoneFilter(String zone, Set<String> missingClusters) {
+
+    boolean shows(String zoneOfInstance, String cluster) {
+        return zoneOfInstance.isEmpty() || zoneOfInstance.equals(zone) || missingClusters.contains(cluster);
+    }
+}
