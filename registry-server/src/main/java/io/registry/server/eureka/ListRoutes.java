@@ -247,7 +247,9 @@ final class ListRoutes {
                 && !discovery.traffic().zones().containsKey(zone)) {
             throw ZONE.refusal(zone, "a defined zone, or *");
         }
-        Snapshot snapshot = snapshots.of(scope, Viewer.of(zone, call.remoteAddress()));
+        // It must scrape every instance, and its Eureka discovery cannot send a parameter.
+        boolean prometheus = zone == null && call.agent().startsWith("Prometheus/");
+        Snapshot snapshot = snapshots.of(scope, prometheus ? Viewer.WHOLE : Viewer.of(zone, call.remoteAddress()));
         return new View(snapshot, permissions.hidden(call, scope, snapshot.services()), Encoding.of(call));
     }
 
