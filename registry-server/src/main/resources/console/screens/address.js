@@ -25,8 +25,8 @@ import {
 export function view() {
   const {clientId} = route().params;
   const address = chosenAddress();
-  const name = clientId ?? (address.port ? `${address.ip}:${address.port}` : address.ip);
   const network = !clientId && address.ip?.includes('/') ? address.ip : undefined;
+  const name = clientId ?? network ?? (address.port ? `${address.ip}:${address.port}` : address.ip);
   const target = clientId ? {clientId} : address;
   const {visible} = onlyVisible();
   const mayDrain = may('operate', 'services');
@@ -34,9 +34,7 @@ export function view() {
     ? undefined
     : watch('admin/ns/drain/list', network ? {search: `network:${network}`} : {ip: address.ip}, listing('extra.'));
   const drainButton =
-    name && mayDrain
-      ? button(t('drain'), () => drain(network ?? name, network ? {network} : target), 'danger')
-      : nothing;
+    name && mayDrain ? button(t('drain'), () => drain(name, network ? {network} : target), 'danger') : nothing;
   const tools = name &&
     !network && [
       clientId
@@ -56,7 +54,10 @@ export function view() {
     ),
     clientId
       ? nothing
-      : filters(filter('ip', t('ipOrHost'), '10.0.0.7, 10.0.0.0/24'), filter('port', t('port'), t('all'))),
+      : filters(
+          filter('ip', t('ipOrHost'), '10.0.0.7, 10.0.0.0/24'),
+          network ? nothing : filter('port', t('port'), t('all')),
+        ),
     drains && (!name || drains.data?.totalCount)
       ? card(t('drains'), loaded(drains, drainTable), name ? nothing : filter('extra.search', t('search')))
       : nothing,

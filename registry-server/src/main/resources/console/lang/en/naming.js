@@ -218,9 +218,10 @@ export default {
   noZones: 'No zone is defined, and no instance has the metadata "zone".',
   addZone: 'Add zone',
   zoneEffect:
-    'Instances and consumers in these networks belong to the zone, in all namespaces, unless they name another. Only services with "Nearby first" change their lists.',
+    'Instances and consumers in these networks belong to the zone, in all namespaces, unless they name another. Services with "Nearby first" change their lists, and a drain of the zone covers these networks.',
   zoneExists: 'A zone of this name exists. Edit that one.',
-  removeZoneEffect: 'Its networks then belong to no zone, or to one with a wider network, in all namespaces.',
+  removeZoneEffect:
+    'Its networks then belong to no zone, or to one with a wider network, in all namespaces. A drain of the zone no longer covers them.',
   zoneSpills: 'Spills into other zones',
   zoneLacksClusters: 'Lacks cluster {0}',
   zoneServesAlone: 'Serves alone',

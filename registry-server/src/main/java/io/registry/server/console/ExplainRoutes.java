@@ -6,6 +6,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
@@ -163,12 +164,22 @@ final class ExplainRoutes {
         String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
         String text = reason.text.formatted(address.ip() + ":" + address.port());
         if (instance != null) {
-            text += rule(reason, instance, view, selection);
+            text += reason == Reason.DRAINED ? drainedArea(instance, view) : rule(reason, instance, view, selection);
         }
         if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
             text += " It is a copy: the instance is registered on the other side of a mirror.";
         }
         return RecordJson.success(new Explanation(reason.shown, name, text, instance, subscription), unreachable);
+    }
+
+    /** Returns the sentence that names a drained network or zone with this instance, if there is one. */
+    private String drainedArea(InstanceRows.Row row, ServiceView view) {
+        Instance instance = view.instance(row.ip(), row.port(), row.clusterName());
+        return services.drains().where(one -> instance != null && one.covers(instance)).stream()
+                .filter(Drain::isOfArea)
+                .findFirst()
+                .map(drain -> " The drain is " + drain.id() + ".")
+                .orElse("");
     }
 
     /** Returns the sentence that names the traffic rule and its effect, or nothing if the rule is not the reason. */

@@ -132,10 +132,13 @@ class NamingCommandsTest {
         assertThat(List.of(state("orders"), state("later"), state("stock")))
                 .containsExactly("drained", "drained", "serving");
         assertThat(shell.run("undrain 127.63.1.1").is(0).err()).contains("another drain of 127.63.1.1 stays");
-        shell.ok("undrain 127.63.1.0/24");
+        assertThat(shell.run("drain 127.63.1.9/24").is(2).err()).contains("127.63.1.9/24", "network:127.63.1.0/24");
+        assertThat(shell.ok("undrain 127.63.1.9/24")).startsWith("ended");
 
         assertThat(shell.ok("drain --zone cli-north")).startsWith("drained zone cli-north (instances: 1, services: 1)");
         assertThat(List.of(state("orders"), state("stock"))).containsExactly("serving", "drained");
+        assertThat(shell.run("undrain 127.63.2.1").is(0).err()).contains("another drain of 127.63.2.1 stays");
+        assertThat(shell.run("explain G1@@stock 127.63.2.1:80").out()).contains("The drain is zone:cli-north.");
         shell.ok("zone put cli-north 127.63.1.0/24");
         assertThat(state("orders")).isEqualTo("drained");
         shell.ok("zone delete cli-north");

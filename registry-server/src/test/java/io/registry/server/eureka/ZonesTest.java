@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.TrafficOperator;
 import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.persistent.TrafficRule;
 import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.service.Selection;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -81,6 +86,33 @@ class ZonesTest {
         assertThat(ids(eureka.get("/apps?zone=*"))).hasSize(4);
         assertThat(ids(eureka.get("/instances/10.2.0.1"))).hasSize(1);
         assertThat(eureka.status("GET", "/apps?zone=invented")).isEqualTo(400);
+    }
+
+    @Test
+    void prometheusGetsTheTargetsOfAllZones() {
+        traffic.putRule(DEFAULT, NEARBY);
+
+        assertThat(eureka.send("GET", "/apps", Map.of("User-Agent", "Prometheus/2.42.0"), "")
+                        .body())
+                .contains("host-10.1.0.1", "host-10.2.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"east", "west"})
+    void aSharedHostNameServesWhileOneOfItsZonesIsDrained(String zone) {
+        for (String ip : List.of("10.1.0.7", "10.2.0.7")) {
+            eureka.register(
+                    EurekaMember.instance("stock", ip, "stock.example", 80).put("ipAddr", ip));
+        }
+        DrainOperator.Target target = new DrainOperator.OfZone(zone);
+        assertThat(core.operators.drains().preview(target)).isEqualTo(new DrainOperator.Preview(3, 2, 0, List.of()));
+
+        core.operators.drains().start(target, 0);
+
+        assertThat(core.discovery.instances(new ServiceKey("public", "DEFAULT_GROUP", "stock"), Selection.ALL))
+                .singleElement()
+                .extracting(core.discovery.zones()::of)
+                .isNotEqualTo(zone);
     }
 
     /** Also lets the window pass, so that the next step cannot profit from the changes of this one. */

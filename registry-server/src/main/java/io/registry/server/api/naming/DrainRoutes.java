@@ -118,8 +118,7 @@ final class DrainRoutes {
         if (id != null) {
             params.refuse("none beside id", IP, PORT, CLIENT, NETWORK, ZONE);
         }
-        Optional<Drain> removed =
-                call.await(drains.remove(id == null ? params.get(TARGET).id() : id));
+        Optional<Drain> removed = call.await(id == null ? drains.remove(params.get(TARGET)) : drains.remove(id));
         removed.ifPresent(drain -> audit.accept(new RegistryEvent.DrainEnded(drain, call.origin())));
         return RecordJson.success(removed.isPresent());
     }
@@ -150,8 +149,9 @@ final class DrainRoutes {
         Paging paging = params.get(PAGING);
         String ip = params.get(LISTED_IP);
         SearchTerms search = params.get(SearchTerms.PARAM);
-        List<Drain> found = drains.list().stream()
-                .filter(drain -> ip == null || drains.concerns(drain, ip))
+        params.refuse("none; search finds a network or zone", NETWORK, ZONE);
+        List<Drain> all = ip == null ? drains.list() : drains.list(ip);
+        List<Drain> found = all.stream()
                 .filter(drain -> search.match(drain.id(), drain.addresses().toString()))
                 .toList();
         return RecordJson.success(

@@ -158,7 +158,7 @@ public final class DrainOperator {
         List<ServiceKey> emptied = new ArrayList<>();
         // An override can move an instance into a zone, so there its registration does not tell.
         for (ServiceKey key : services.servicesWith(target instanceof OfZone ? instance -> true : drain::covers)) {
-            List<Instance> all = services.viewOrAbsent(key).instances();
+            List<Instance> all = services.viewOrAbsent(key).instancesWithReplicas();
             int covered = (int) all.stream().filter(drain::covers).count();
             instances += covered;
             affected += Math.min(covered, 1);
@@ -186,6 +186,12 @@ public final class DrainOperator {
     }
 
     private CompletionStage<Drain> start(Drain resolved) {
+        String twin = resolved.network().isEmpty() ? null : services.drains().idOfNetwork(resolved.network());
+        TrafficOperator.check(
+                twin == null || twin.equals(resolved.id()),
+                "network",
+                resolved.network(),
+                "spelled as in the drain in force, " + twin);
         // Extending a client's drain must not release the addresses that it has stopped publishing.
         Set<Drain.Address> addresses = new LinkedHashSet<>(resolved.addresses());
         find(resolved.id()).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
@@ -222,13 +228,23 @@ public final class DrainOperator {
 
     /** Removes a drain and returns it, if it was in force. */
     public CompletionStage<Optional<Drain>> remove(String id) {
+        return log.whenCurrent(() -> removeIfPresent(id));
+    }
+
+    /** Removes a target's drain and returns it, if it was in force. A network may have any spelling. */
+    public CompletionStage<Optional<Drain>> remove(Target target) {
         return log.whenCurrent(() -> {
-            Optional<Drain> drain = find(id);
-            return drain.isEmpty()
-                    ? CompletableFuture.completedFuture(drain)
-                    : log.propose(new PersistentCommand.RemoveDrain(id))
-                            .thenApply(result -> result == CommandResult.DONE ? drain : Optional.<Drain>empty());
+            String twin = target instanceof OfNetwork of ? services.drains().idOfNetwork(of.network()) : null;
+            return removeIfPresent(twin == null ? target.id() : twin);
         });
+    }
+
+    private CompletionStage<Optional<Drain>> removeIfPresent(String id) {
+        Optional<Drain> drain = find(id);
+        return drain.isEmpty()
+                ? CompletableFuture.completedFuture(drain)
+                : log.propose(new PersistentCommand.RemoveDrain(id))
+                        .thenApply(result -> result == CommandResult.DONE ? drain : Optional.<Drain>empty());
     }
 
     /** Returns the drains in force, ordered by id. */
@@ -236,9 +252,16 @@ public final class DrainOperator {
         return services.drains().all();
     }
 
-    /** Returns whether a drain names a host, or a network or zone that its address is in. */
-    public boolean concerns(Drain drain, String ip) {
-        return new Drains(List.of(drain), services.zones()).concerns(ip);
+    /** Returns the drains that name a host, or a network or zone that its address or one of its instances is in. */
+    public List<Drain> list(String ip) {
+        Drains drains = services.drains();
+        List<Instance> there = drains.all().stream().noneMatch(Drain::isOfArea)
+                ? List.of()
+                : services.servicesWith(instance -> instance.ip().equals(ip)).stream()
+                        .flatMap(key -> services.viewOrAbsent(key).instancesWithReplicas().stream())
+                        .filter(instance -> instance.ip().equals(ip))
+                        .toList();
+        return drains.where(one -> one.concerns(ip) || there.stream().anyMatch(one::covers));
     }
 
     private Optional<Drain> find(String id) {

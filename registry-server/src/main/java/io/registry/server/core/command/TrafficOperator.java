@@ -130,7 +130,7 @@ public final class TrafficOperator {
         check(value >= min && value <= max, parameter, Integer.toString(value), min + ".." + max);
     }
 
-    private static void check(boolean valid, String parameter, String value, String expected) {
+    static void check(boolean valid, String parameter, String value, String expected) {
         if (!valid) {
             throw refusal(parameter, value, expected);
         }

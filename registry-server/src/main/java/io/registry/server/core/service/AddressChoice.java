@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * Chooses the instance that consumers see where several are published at one address.
@@ -42,11 +43,6 @@ final class AddressChoice {
     private static final BinaryOperator<Candidate> NEWER =
             BinaryOperator.maxBy(Comparator.comparing(Candidate::version));
 
-    private static final BinaryOperator<Candidate> AMONG_REPLICAS =
-            BinaryOperator.maxBy(Comparator.comparing(Candidate::healthy)
-                    .thenComparing(Candidate::wantsTraffic)
-                    .thenComparing(Candidate::version));
-
     private static final BinaryOperator<Candidate> BETWEEN_PROTOCOLS =
             BinaryOperator.maxBy(Comparator.comparing(Candidate::healthy)
                     .thenComparing(each -> !each.wantsTraffic())
@@ -55,6 +51,15 @@ final class AddressChoice {
     private final Map<InstanceKey, Candidate> chosen = new LinkedHashMap<>();
     private final Map<InstanceKey, Candidate> replicas = new LinkedHashMap<>();
     private final Map<InstanceKey, Candidate> copies = new LinkedHashMap<>();
+    private final BinaryOperator<Candidate> amongReplicas;
+
+    /** The drain of a network or zone may cover only some replicas of an address. */
+    AddressChoice(Predicate<Instance> drained) {
+        amongReplicas = BinaryOperator.maxBy(Comparator.comparing(Candidate::healthy)
+                .thenComparing(Candidate::wantsTraffic)
+                .thenComparing(each -> !drained.test(each.bytes().instance()))
+                .thenComparing(Candidate::version));
+    }
 
     void add(Published published) {
         for (InstanceBytes each : published.publication().instances()) {
@@ -66,7 +71,7 @@ final class AddressChoice {
 
     void addEureka(Published published) {
         for (InstanceBytes each : published.publication().instances()) {
-            replicas.merge(each.instance().key(), new Candidate(published.version(), each), AMONG_REPLICAS);
+            replicas.merge(each.instance().key(), new Candidate(published.version(), each), amongReplicas);
         }
     }
 

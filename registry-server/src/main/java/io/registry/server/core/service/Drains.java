@@ -8,7 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable set of drains, indexed by address. */
 public final class Drains {
@@ -44,6 +46,13 @@ public final class Drains {
         return all;
     }
 
+    /** Returns the drains that pass a test, each taken alone. */
+    public List<Drain> where(Predicate<Drains> test) {
+        return all.stream()
+                .filter(each -> test.test(new Drains(List.of(each), zones)))
+                .toList();
+    }
+
     private boolean names(String ip, int port) {
         Set<Integer> ports = portsByIp.getOrDefault(ip, Set.of());
         return ports.contains(Drain.Address.ALL_PORTS) || ports.contains(port);
@@ -55,6 +64,11 @@ public final class Drains {
                 && (names(instance.ip(), instance.port())
                         || !networks.ofAddress(instance).isEmpty()
                         || !drainedZones.isEmpty() && drainedZones.contains(zones.of(instance)));
+    }
+
+    /** Returns the id of the drain of exactly this network, however it is spelled, or null. */
+    public @Nullable String idOfNetwork(String network) {
+        return networks.owner(network);
     }
 
     /** Returns whether a drain names a host, or a network or zone that its address is in. */

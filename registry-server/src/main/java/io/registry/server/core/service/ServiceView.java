@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -173,6 +174,19 @@ public final class ServiceView {
         return onePerAddress(false).stream()
                 .map(each -> withOverrides(each.instance()))
                 .toList();
+    }
+
+    /** As {@link #instances}, but with each of Eureka's replicas where several share an address. */
+    public List<Instance> instancesWithReplicas() {
+        Map<InstanceKey, List<Instance>> replicas = state.ephemeral()
+                ? eurekaInstances().stream().map(this::withOverrides).collect(Collectors.groupingBy(Instance::key))
+                : Map.of();
+        List<Instance> all = new ArrayList<>();
+        for (Instance each : instances()) {
+            List<Instance> sharing = replicas.getOrDefault(each.key(), List.of());
+            all.addAll(sharing.contains(each) ? sharing : List.of(each));
+        }
+        return all;
     }
 
     /** Applies this service's overrides, and then the drains, to an instance. */
@@ -470,7 +484,8 @@ public final class ServiceView {
     }
 
     private List<InstanceBytes> onePerAddress(boolean withEureka) {
-        AddressChoice choice = new AddressChoice();
+        AddressChoice choice =
+                new AddressChoice(each -> state.drains().covers(state.stored().withOverrides(each)));
         for (Map.Entry<ClientId, Published> each : listed().entrySet()) {
             if (!isEureka(each)) {
                 choice.add(each.getValue());
