@@ -191,10 +191,16 @@ final class ExplainRoutes {
         }
         String name = Traffic.isDefault(scope) ? " The namespace's default rule" : " The service's rule";
         return switch (reason) {
-            case OTHER_ZONE ->
-                name + " has nearby=true, the instance is in zone "
-                        + services.zones().of(instance) + ", and zone " + view.zoneOf(selection.viewer())
-                        + " is large enough.";
+            case OTHER_ZONE -> {
+                String zone = view.zoneOf(selection.viewer());
+                Selection overGrpc =
+                        Selection.of(selection.clusters(), Viewer.of(zone, "", /* filtersClusters= */ true));
+                yield name + " has nearby=true, the instance is in zone "
+                        + services.zones().of(instance) + ", and zone " + zone + " is large enough."
+                        + (view.shows(instance, view.zoneFilter(overGrpc))
+                                ? " gRPC clients and our client are shown it, because that zone lacks its cluster."
+                                : "");
+            }
             case WARMING ->
                 name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and the weight is now "
                         + view.warmed(instance).weight() + " of " + instance.weight() + ".";

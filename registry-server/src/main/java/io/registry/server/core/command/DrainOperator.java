@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -182,16 +183,15 @@ public final class DrainOperator {
      */
     public CompletionStage<Drain> start(Target target, long expiresAtMillis) {
         Drain resolved = target.resolve(clients, expiresAtMillis);
-        return log.whenCurrent(() -> start(resolved));
+        return log.whenCurrent(() -> {
+            String id = idInForce(target);
+            TrafficOperator.check(
+                    id.equals(target.id()), "network", resolved.network(), "spelled as in the drain in force, " + id);
+            return start(resolved);
+        });
     }
 
     private CompletionStage<Drain> start(Drain resolved) {
-        String twin = resolved.network().isEmpty() ? null : services.drains().idOfNetwork(resolved.network());
-        TrafficOperator.check(
-                twin == null || twin.equals(resolved.id()),
-                "network",
-                resolved.network(),
-                "spelled as in the drain in force, " + twin);
         // Extending a client's drain must not release the addresses that it has stopped publishing.
         Set<Drain.Address> addresses = new LinkedHashSet<>(resolved.addresses());
         find(resolved.id()).ifPresent(earlier -> addresses.addAll(earlier.addresses()));
@@ -233,10 +233,14 @@ public final class DrainOperator {
 
     /** Removes a target's drain and returns it, if it was in force. A network may have any spelling. */
     public CompletionStage<Optional<Drain>> remove(Target target) {
-        return log.whenCurrent(() -> {
-            String twin = target instanceof OfNetwork of ? services.drains().idOfNetwork(of.network()) : null;
-            return removeIfPresent(twin == null ? target.id() : twin);
-        });
+        return log.whenCurrent(() -> removeIfPresent(idInForce(target)));
+    }
+
+    /** Returns the target's id, unless it is a network that is drained only under another spelling. */
+    private String idInForce(Target target) {
+        return target instanceof OfNetwork of && find(of.id()).isEmpty()
+                ? Objects.requireNonNullElse(services.drains().idOfNetwork(of.network()), of.id())
+                : target.id();
     }
 
     private CompletionStage<Optional<Drain>> removeIfPresent(String id) {

@@ -384,8 +384,11 @@ public final class ServiceView {
     }
 
     /** Caches a payload if it fits, and returns the one to use. */
-    private ServicePayload cache(Filter filter, ServicePayload made) {
-        long bytes = made.length();
+    private ServicePayload cache(Filter filter, ServicePayload filtered) {
+        // The lists of many zones can equal the whole one, and must not fill the cache with its copies.
+        boolean isWhole = filter.zone() != null && !filter.warm() && filtered.count() == whole().count();
+        ServicePayload made = isWhole ? whole() : filtered;
+        long bytes = isWhole ? 0 : made.length();
         long times = isRouted() ? ROUTED_TIMES : 1;
         boolean room = payloadBytes.addAndGet(bytes) <= times * FILTERS_SHARE_MAX * whole().length()
                 && payloads.size() < times * FILTERS_MAX;

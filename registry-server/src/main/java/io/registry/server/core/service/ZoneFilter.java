@@ -10,6 +10,13 @@ import java.util.Set;
 public record ZoneFilter(String zone, Set<String> missingClusters) {
 
     boolean shows(String zoneOfInstance, String cluster) {
-        return zoneOfInstance.isEmpty() || zoneOfInstance.equals(zone) || missingClusters.contains(cluster);
+        return zoneOfInstance.isEmpty()
+                || zoneOfInstance.equals(zone)
+                || (missingClusters.contains(cluster) && !namesZone(cluster, zoneOfInstance));
+    }
+
+    /** Returns whether a cluster stands for the place where an instance runs. */
+    static boolean namesZone(String cluster, String zoneOfInstance) {
+        return cluster.equalsIgnoreCase(zoneOfInstance);
     }
 }

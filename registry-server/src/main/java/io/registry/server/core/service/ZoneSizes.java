@@ -74,7 +74,7 @@ public final class ZoneSizes {
                             .computeIfAbsent(zone, any -> new HashSet<>())
                             .add(instance.cluster());
                 }
-                if (ServiceView.takesTraffic(instance) && !instance.cluster().equalsIgnoreCase(zone)) {
+                if (ServiceView.takesTraffic(instance) && !ZoneFilter.namesZone(instance.cluster(), zone)) {
                     neededClusters.add(instance.cluster());
                 }
             }

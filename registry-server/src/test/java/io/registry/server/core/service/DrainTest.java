@@ -140,6 +140,17 @@ class DrainTest extends Publishers {
     }
 
     @Test
+    void ofTwoSpellingsThatRacedTheNamedOneEnds() {
+        for (String network : List.of("10.1.0.0/16", "10.1.0.5/16")) {
+            log.propose(new PersistentCommand.PutDrain(new Drain("network:" + network, List.of(), 0, network, "")));
+        }
+
+        drains.remove(new DrainOperator.OfNetwork("10.1.0.5/16"));
+
+        assertThat(drains.list()).extracting(Drain::network).containsExactly("10.1.0.0/16");
+    }
+
+    @Test
     void overlappingDrainsEndIndependently() {
         register(1);
         registerAt("second", instance(IP, 81));

@@ -104,6 +104,24 @@ class NearbyTest extends TrafficFixture {
         register("b", instance("10.2.0.1", 80).withCluster("WEST"));
 
         assertThat(shown(Viewer.of("east", "", true))).containsExactly("10.1.0.1");
+
+        register(
+                "stray",
+                Instance.builder("10.3.0.1", 80)
+                        .metadata("zone", "north")
+                        .build()
+                        .withCluster("WEST"));
+        assertThat(shown(Viewer.of("east", "", true))).containsExactly("10.1.0.1", "10.3.0.1");
+    }
+
+    @Test
+    void aZoneThatLacksAllOtherClustersSharesTheBytesOfTheWholeList() {
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 0));
+        register("a", instance("10.1.0.1", 80));
+        register("b", instance("10.2.0.1", 80).withCluster("batch"));
+
+        assertThat(core.discovery.payload(orders, Selection.of("", Viewer.of("east", "", true))))
+                .isSameAs(core.discovery.payload(orders, Selection.ALL));
     }
 
     @Test

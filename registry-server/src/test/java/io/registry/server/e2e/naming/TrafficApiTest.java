@@ -92,6 +92,8 @@ class TrafficApiTest {
                             NamingClient.instance("127.62.0.1", 80, "clusterName", "batch")));
             east.subscribe(service);
 
+            assertThat(explain("127.62.0.1", "zone", "east"))
+                    .contains("other-zone", "gRPC clients and our client are shown it");
             assertThat(explain("127.62.0.1", "consumer", "127.61.9.7"))
                     .contains("zone east has no serving instance of cluster batch", "\"holds\":true");
             assertThat(admin.send("GET", TRAFFIC + "/status", "serviceName", grouped))
