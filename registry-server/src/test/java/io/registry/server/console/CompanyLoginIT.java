@@ -3,12 +3,14 @@ package io.registry.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.unboundid.ldap.sdk.LDAPException;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,11 @@ class CompanyLoginIT extends BrowserSuite {
                                 "--registry.access.group-roles=ops=ROLE_ADMIN,dev=apps"))));
         server.launch();
         server.awaitReady();
+        // Readiness does not wait for the provider.
+        Await.until(
+                "the provider is discovered",
+                Duration.ofSeconds(60),
+                () -> server.log().contains("OIDC keys loaded"));
     }
 
     @Test

@@ -135,10 +135,15 @@ class RollingUpgradeIT {
                         .data()
                         .required("pageItems"))
                 .hasSize(1);
-        assertThat(members)
-                .allSatisfy(member -> assertThat(call(member, "GET", ENTRY + "/listeners", gray())
-                                .body())
-                        .doesNotContain("unreachable"));
+        // A member that misses the call's deadline counts as unreachable once; one that cannot read it, always.
+        for (String member : members) {
+            Await.until(
+                    "both versions tell " + member + " their listeners",
+                    SETTLED,
+                    () -> !call(member, "GET", ENTRY + "/listeners", gray())
+                            .body()
+                            .contains("unreachable"));
+        }
     }
 
     private void assertServed(String text, List<String> members, Writers writers) {

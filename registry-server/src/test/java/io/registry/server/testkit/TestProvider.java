@@ -7,7 +7,11 @@ import com.nimbusds.jose.crypto.factories.DefaultJWSSignerFactory;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.URI;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
@@ -66,8 +70,21 @@ public final class TestProvider implements AutoCloseable {
                 });
         int port = Ports.free();
         server.start(host, port);
+        warmUp("http://" + host.getHostAddress() + ":" + port + "/" + REALM);
+        requests.clear();
         proxy = CutProxy.to(port);
         address = host.equals(InetAddress.getLoopbackAddress()) ? proxy.address() : host.getHostAddress() + ":" + port;
+    }
+
+    /** The first responses load so many classes that a server's fetch would time out on a busy machine. */
+    private static void warmUp(String issuer) {
+        for (String path : List.of("/.well-known/openid-configuration", "/jwks")) {
+            try (InputStream body = URI.create(issuer + path).toURL().openStream()) {
+                body.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     private static String endpoint(OAuth2HttpRequest request) {
