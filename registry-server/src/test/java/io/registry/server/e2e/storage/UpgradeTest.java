@@ -29,8 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
  * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 85e8ea5d on, each
  * of the two parts also has configuration entries and a drain without expiry, and the log removes an entry of the
- * snapshot. From dd614fd5 on, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
- * history, so that its replay must drop the same versions as that server did.
+ * snapshot. With dd614fd5, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
+ * history, so that its replay must drop the same versions as that server did. With 072b05f2, each part has every kind
+ * of record, among them tokens, a directory user, import marks, gray releases, zones and traffic rules; a purge made the
+ * snapshot.
  */
 @Tag("slow")
 class UpgradeTest {
@@ -39,7 +41,7 @@ class UpgradeTest {
             + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
 
     static List<String> releases() {
-        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5");
+        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5", "/upgrade/072b05f2");
     }
 
     @ParameterizedTest
@@ -91,6 +93,21 @@ class UpgradeTest {
                             .body())
                     .contains("accessToken");
         }
+        if (release.endsWith("072b05f2")) {
+            assertOnlyKeptTokensWork(server, release);
+        }
+    }
+
+    private static void assertOnlyKeptTokensWork(TestServer server, String release) throws IOException {
+        assertThat(new String(resource(release, "tokens.txt"), StandardCharsets.UTF_8).lines())
+                .hasSize(4)
+                .allSatisfy(line -> {
+                    String[] userNameAndToken = line.split(" ", 3);
+                    HttpResponse<String> own = new AdminHttp(server)
+                            .anonymous(HttpRequest.newBuilder(server.url("/v3/auth/token/list"))
+                                    .header("Authorization", "Bearer " + userNameAndToken[2]));
+                    assertThat(own.statusCode()).as(own.body()).isEqualTo(userNameAndToken[1].equals("kept") ? 200 : 403);
+                });
     }
 
     /** 85e8ea5d wrongly showed every namespace without configuration entries. */
