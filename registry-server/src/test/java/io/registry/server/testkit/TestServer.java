@@ -4,9 +4,6 @@ import io.registry.server.testkit.network.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +49,6 @@ public final class TestServer implements AutoCloseable {
     private static final String JVM_OPTIONS = System.getProperty("server.jvm-options", "");
 
     private static final Duration STOP_MAX = Duration.ofSeconds(30);
-
-    private static final HttpClient PLAIN = HttpClient.newHttpClient();
 
     /** Null for a server in this JVM. */
     private final @Nullable Starter starter;
@@ -288,19 +283,18 @@ public final class TestServer implements AutoCloseable {
     }
 
     public boolean passesProbe(String probe) {
-        HttpClient client =
-                encrypted() ? HttpClient.newBuilder().sslContext(context()).build() : PLAIN;
-        HttpRequest request = HttpRequest.newBuilder(url("/actuator/health/" + probe))
-                .timeout(Duration.ofSeconds(2))
-                .build();
+        Http prober = http().anonymous().timeout(Duration.ofSeconds(2));
         try {
-            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException e) {
+            return prober.get("/actuator/health/" + probe).statusCode() == 200;
+        } catch (UncheckedIOException e) {
             return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the administrator's client for the paths below the context path, such as {@code /v1/ns/instance}. */
+    public Http http() {
+        Http http = Http.at(url("").toString()).asAdministrator();
+        return encrypted() ? http.ownConnections(client -> client.sslContext(context())) : http;
     }
 
     /** Where clients have to show a certificate, the server's own does. */
