@@ -4,6 +4,7 @@ import io.registry.server.cli.Commands;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.SpringSettings;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
@@ -78,7 +79,7 @@ public class RegistryServer {
     /** Runs the command that the arguments name, or else a node with settings of the form {@code --name=value}. */
     public static void main(String[] args) {
         if (Commands.isMeant(args)) {
-            if (args[0].equals("force-new-cluster")) {
+            if (List.of(args).contains("force-new-cluster")) {
                 // Ratis reads the files, and would log each step.
                 LoggingSystem.get(RegistryServer.class.getClassLoader()).setLogLevel(null, LogLevel.WARN);
             }

@@ -10,22 +10,36 @@ import java.util.Set;
 /** Prints the help or the version. */
 public final class AboutCommand {
 
-    private static final String HELP = """
-            usage: registry [--SETTING=VALUE]...
-            Starts a service registry that clients of Nacos can use, until it is ended by Ctrl-C or SIGTERM.
-
-              --server.port=8848            the HTTP port; that for gRPC is 1000 higher
-              --server.address=127.0.0.1    the address to be reached at; 0.0.0.0 for every one of this machine
-              --registry.data-dir=./data    what the node keeps
-              --registry.cluster.members=   host:port,host:port,... of all members of a cluster
-
-            docs/reference/settings.md lists all settings. Each may be an environment variable, too (SERVER_PORT=8848),
-            or a line of application.properties in the working directory.
-
-            usage: registry COMMAND [--help] [ARGUMENT]...
+    static final String USAGE = """
+            usage: registry [--SETTING=VALUE]...               Runs a server until Ctrl-C or SIGTERM.
+                   registry [OPTION]... COMMAND [ARGUMENT]...  Runs a command.
+                   registry help [COMMAND]                     Lists the commands, or explains one.
             """;
 
-    private static final Set<String> HELP_FLAGS = Set.of("--help", "-h", "-?");
+    private static final String EXAMPLES = """
+            Examples:
+              registry                               Starts a server at http://127.0.0.1:8848/.
+              registry -n dev services               Lists the services of the namespace dev.
+              registry config put app.yaml app.yaml  Publishes a file as a configuration entry.
+
+            """;
+
+    private static final String OPTIONS = """
+
+            Common options, before or after the command:
+              --server ADDRESS    The server to call. The default is 127.0.0.1:8848.
+              -n, --namespace ID  The namespace to work in. The default is public.
+
+            Common settings of a server, with their defaults:
+              --server.port=8848            The HTTP port. The gRPC port is 1000 higher.
+              --server.address=127.0.0.1    The address to listen on. Use 0.0.0.0 for all interfaces.
+              --registry.data-dir=./data    The directory in which the server stores its data.
+              --registry.cluster.members=   All members of a cluster, as HOST:PORT,HOST:PORT,...
+
+            A setting can also be an environment variable (SERVER_PORT=8848) or a line of
+            application.properties. docs/reference/settings.md lists them all.""";
+
+    static final Set<String> HELP_FLAGS = Set.of("--help", "-h", "-?");
     private static final Set<String> VERSION_FLAGS = Set.of("--version", "-V");
     private static final String BUILD = "/META-INF/maven/io.registry/registry-server/pom.properties";
 
@@ -37,7 +51,11 @@ public final class AboutCommand {
     }
 
     public static String answer(String[] args) {
-        return asksFor(HELP_FLAGS, args) ? HELP + Commands.list().stripTrailing() : versionLine();
+        return asksFor(HELP_FLAGS, args) ? help() : versionLine();
+    }
+
+    static String help() {
+        return EXAMPLES + USAGE + Commands.list() + OPTIONS;
     }
 
     static String versionLine() {

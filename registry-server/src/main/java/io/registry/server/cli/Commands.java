@@ -20,13 +20,18 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.Column.Overflow;
+import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -36,74 +41,102 @@ import picocli.CommandLine.ParseResult;
 public final class Commands {
 
     private static final int HELP_WIDTH = 100;
+    private static final int NAME_WIDTH = 21;
+
+    /** The options of many commands that take a value. Before the command, any other needs the form --name=value. */
+    private static final Set<String> SHARED_OPTIONS =
+            Set.of("-n", "--namespace", "-g", "--group", "--server", "--user", "--token", "--ca-file");
 
     /** {@code type} is null for a group of commands. */
     private record Row(String name, @Nullable Class<? extends Subcommand> type, String summary, List<Row> members) {}
 
+    /** The commands under one heading of the help. */
+    private record Task(String heading, List<Row> rows) {}
+
     private Commands() {}
 
-    private static List<Row> table() {
+    private static Row root() {
+        return group(
+                "registry",
+                "",
+                tasks().stream().flatMap(task -> task.rows().stream()).toArray(Row[]::new));
+    }
+
+    private static Task task(String heading, Row... rows) {
+        return new Task(heading, List.of(rows));
+    }
+
+    private static List<Task> tasks() {
         return List.of(
-                row("services", ServicesCommand.class),
-                row("instances", InstancesCommand.class),
-                row("explain", InstanceCommand.Explain.class),
-                row("disable", InstanceCommand.Disable.class),
-                row("enable", InstanceCommand.Enable.class),
-                row("drain", DrainCommand.Drain.class),
-                row("undrain", DrainCommand.Undrain.class),
-                group(
-                        "zone",
-                        "Names networks, so that calls can stay in their zone.",
-                        row("list", ZoneCommand.ListAll.class),
-                        row("put", ZoneCommand.Put.class),
-                        row("delete", ZoneCommand.Delete.class)),
-                group(
-                        "traffic",
-                        "Keeps calls in their zone, and warms new instances up.",
-                        row("list", TrafficCommands.ListAll.class),
-                        row("show", TrafficCommands.Show.class),
-                        row("set", TrafficCommands.SetRule.class),
-                        row("unset", TrafficCommands.UnsetRule.class),
-                        row("set-default", TrafficCommands.SetDefault.class),
-                        row("unset-default", TrafficCommands.UnsetDefault.class)),
-                group(
-                        "config",
-                        "Reads and writes configuration entries, singly or as a folder.",
-                        row("list", ListCommand.class),
-                        row("get", EntryCommand.Get.class),
-                        row("put", EntryCommand.Put.class),
-                        row("edit", EditCommand.class),
-                        row("delete", EntryCommand.Delete.class),
-                        row("history", EntryCommand.History.class),
-                        row("rollback", EntryCommand.Rollback.class),
+                task(
+                        "Look at services",
+                        row("services", ServicesCommand.class),
+                        row("instances", InstancesCommand.class),
+                        row("explain", InstanceCommand.Explain.class)),
+                task(
+                        "Control traffic",
+                        row("disable", InstanceCommand.Disable.class),
+                        row("enable", InstanceCommand.Enable.class),
+                        row("drain", DrainCommand.Drain.class),
+                        row("undrain", DrainCommand.Undrain.class),
                         group(
-                                "gray",
-                                "Gives a text to some clients first.",
-                                row("list", GrayCommand.ListAll.class),
-                                row("get", GrayCommand.Text.class),
-                                row("start", GrayCommand.Start.class),
-                                row("widen", GrayCommand.Widen.class),
-                                row("listeners", GrayCommand.Listeners.class),
-                                row("promote", GrayCommand.Promote.class),
-                                row("stop", GrayCommand.Stop.class)),
-                        row("pull", PullCommand.class),
-                        row("diff", FolderCommand.Diff.class),
-                        row("apply", FolderCommand.Apply.class)),
-                group(
-                        "token",
-                        "Creates, lists and revokes API tokens.",
-                        row("create", TokenCommand.Create.class),
-                        row("list", TokenCommand.ListAll.class),
-                        row("revoke", TokenCommand.Revoke.class)),
-                row("members", MembersCommand.class),
-                row("status", StatusCommand.class),
-                row("backup", BackupCommands.Backup.class),
-                row("verify-backup", BackupCommands.Verify.class),
-                row("restore", BackupCommands.Restore.class),
-                row("force-new-cluster", ForceNewClusterCommand.class),
-                row("import", TransferCommand.Import.class),
-                row("export", TransferCommand.Export.class),
-                row("completion", Completion.class));
+                                "zone",
+                                "Defines zones by their networks.",
+                                row("list", ZoneCommand.ListAll.class),
+                                row("put", ZoneCommand.Put.class),
+                                row("delete", ZoneCommand.Delete.class)),
+                        group(
+                                "traffic",
+                                "Sets the rules that keep calls in their zone and warm up new instances.",
+                                row("list", TrafficCommands.ListAll.class),
+                                row("show", TrafficCommands.Show.class),
+                                row("set", TrafficCommands.SetRule.class),
+                                row("unset", TrafficCommands.UnsetRule.class),
+                                row("set-default", TrafficCommands.SetDefault.class),
+                                row("unset-default", TrafficCommands.UnsetDefault.class))),
+                task(
+                        "Manage configuration and access",
+                        group(
+                                "config",
+                                "Reads and writes configuration entries, one by one or as a folder.",
+                                row("list", ListCommand.class),
+                                row("get", EntryCommand.Get.class),
+                                row("put", EntryCommand.Put.class),
+                                row("edit", EditCommand.class),
+                                row("delete", EntryCommand.Delete.class),
+                                row("history", EntryCommand.History.class),
+                                row("rollback", EntryCommand.Rollback.class),
+                                group(
+                                        "gray",
+                                        "Releases a new version of an entry to some clients first.",
+                                        row("list", GrayCommand.ListAll.class),
+                                        row("get", GrayCommand.Text.class),
+                                        row("start", GrayCommand.Start.class),
+                                        row("widen", GrayCommand.Widen.class),
+                                        row("listeners", GrayCommand.Listeners.class),
+                                        row("promote", GrayCommand.Promote.class),
+                                        row("stop", GrayCommand.Stop.class)),
+                                row("pull", PullCommand.class),
+                                row("diff", FolderCommand.Diff.class),
+                                row("apply", FolderCommand.Apply.class)),
+                        group(
+                                "token",
+                                "Creates, lists and revokes API tokens.",
+                                row("create", TokenCommand.Create.class),
+                                row("list", TokenCommand.ListAll.class),
+                                row("revoke", TokenCommand.Revoke.class))),
+                task("Run a cluster", row("members", MembersCommand.class), row("status", StatusCommand.class)),
+                task(
+                        "Back up and recover",
+                        row("backup", BackupCommands.Backup.class),
+                        row("verify-backup", BackupCommands.Verify.class),
+                        row("restore", BackupCommands.Restore.class),
+                        row("force-new-cluster", ForceNewClusterCommand.class)),
+                task(
+                        "Move from Nacos, or back",
+                        row("import", TransferCommand.Import.class),
+                        row("export", TransferCommand.Export.class)),
+                task("Set up your shell", row("completion", Completion.class)));
     }
 
     private static Row group(String name, String summary, Row... members) {
@@ -132,8 +165,52 @@ public final class Commands {
         return namesCommand(args) || AboutCommand.isMeant(args);
     }
 
+    /** Also for a misspelled command. A malformed setting is left to the server, which says what is wrong with it. */
     private static boolean namesCommand(String[] args) {
-        return args.length > 0 && !args[0].startsWith("-") && find(table(), args[0]) != null;
+        for (String word : args) {
+            // Only settings have a dot in their name.
+            if (word.split("=", 2)[0].contains(".")) {
+                return false;
+            }
+            if (!word.startsWith("-") || SHARED_OPTIONS.contains(word)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Moves options behind the words that name the command, and reads "help COMMAND" as "COMMAND --help". */
+    private static List<String> commandFirst(String[] args) {
+        List<String> words = new ArrayList<>();
+        List<String> options = new ArrayList<>();
+        Row row = root();
+        boolean help = false;
+        int next = 0;
+        while (row.type() == null && next < args.length) {
+            String word = args[next++];
+            if (word.equals("help") || AboutCommand.HELP_FLAGS.contains(word)) {
+                help = true;
+            } else if (word.startsWith("-")) {
+                options.add(word);
+                if (SHARED_OPTIONS.contains(word) && next < args.length) {
+                    options.add(args[next++]);
+                }
+            } else {
+                words.add(word);
+                row = find(row.members(), word);
+                if (row == null) {
+                    // Without the rest, since picocli overlooks an unknown command beside --help.
+                    return words;
+                }
+            }
+        }
+        if (help) {
+            words.add("--help");
+            return words;
+        }
+        words.addAll(options);
+        words.addAll(List.of(args).subList(next, args.length));
+        return words;
     }
 
     private static @Nullable Row find(List<Row> rows, String name) {
@@ -162,7 +239,8 @@ public final class Commands {
         }
         ParseResult parsed;
         try {
-            parsed = parser(List.of(args)).parseArgs(args);
+            List<String> words = commandFirst(args);
+            parsed = parser(words).parseArgs(words.toArray(String[]::new));
         } catch (ParameterException e) {
             return refuse(e.getCommandLine(), UsageErrors.describe(e), terminal);
         }
@@ -171,11 +249,7 @@ public final class Commands {
         }
         CommandLine line = parsed.commandSpec().commandLine();
         if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
-            terminal.out()
-                    .println(
-                            parsed.isUsageHelpRequested()
-                                    ? line.getUsageMessage().stripTrailing()
-                                    : AboutCommand.versionLine());
+            terminal.out().println(parsed.isUsageHelpRequested() ? help(line) : AboutCommand.versionLine());
             return 0;
         }
         return parsed.commandSpec().userObject() instanceof Subcommand command
@@ -217,7 +291,8 @@ public final class Commands {
     private static int refuse(CommandLine line, String reason, Terminal terminal) {
         PrintStream errors = errors(line, terminal);
         errors.println(Printable.line(name(line) + ": " + reason));
-        errors.print(line.getHelp().fullSynopsis());
+        errors.print(
+                line.getParent() == null ? AboutCommand.USAGE : line.getHelp().fullSynopsis());
         return Subcommand.ERROR;
     }
 
@@ -231,17 +306,41 @@ public final class Commands {
         return line.getCommandSpec().qualifiedName().replaceFirst("^registry ", "");
     }
 
-    /** Returns a line for each command. */
+    private static String help(CommandLine line) {
+        return line.getParent() == null
+                ? AboutCommand.help()
+                : line.getUsageMessage().stripTrailing();
+    }
+
+    /** Returns a line for each command, below the heading of its task. */
     static String list() {
-        return parser(List.of()).getHelp().commandList();
+        StringBuilder list = new StringBuilder();
+        for (Task task : tasks()) {
+            TextTable table = TextTable.forColumns(
+                    noColours(),
+                    new Column(NAME_WIDTH, 2, Overflow.SPAN),
+                    new Column(HELP_WIDTH - NAME_WIDTH, 0, Overflow.WRAP));
+            for (Row row : task.rows()) {
+                String summary = row.type() == null
+                        ? row.summary()
+                        : row.type().getAnnotation(Command.class).description()[0];
+                table.addRowValues(row.name(), summary);
+            }
+            list.append('\n').append(task.heading()).append(":\n").append(table);
+        }
+        return list.toString();
+    }
+
+    private static CommandLine.Help.ColorScheme noColours() {
+        return CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF);
     }
 
     private static CommandLine parser(List<String> words) {
-        return parser(new Row("registry", null, "", table()), words)
+        return parser(root(), words)
                 .setExpandAtFiles(false)
                 .setInterpolateVariables(false)
                 .setPosixClusteredShortOptionsAllowed(false)
-                .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
+                .setColorScheme(noColours());
     }
 
     private static CommandLine parser(Row row, List<String> words) {

@@ -20,6 +20,10 @@ final class UsageErrors {
         CommandSpec command = error.getCommandLine().getCommandSpec();
         if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
             String argument = unmatched.getUnmatched().get(0);
+            if (!command.subcommands().isEmpty()) {
+                List<String> similar = argument.startsWith("-") ? List.of() : unmatched.getSuggestions();
+                return noCommand(command) + (similar.isEmpty() ? "" : ". Did you mean \"" + similar.get(0) + "\"?");
+            }
             if (argument.startsWith("-") && argument.length() > 1) {
                 String name = argument.replaceFirst("(?s)^(--[\\w.-]*|-.).*", "$1");
                 List<String> known = command.options().stream()
@@ -32,9 +36,7 @@ final class UsageErrors {
             String operands = command.positionalParameters().stream()
                     .map(ArgSpec::paramLabel)
                     .collect(Collectors.joining(" "));
-            return !command.subcommands().isEmpty()
-                    ? noCommand(command)
-                    : "unexpected argument (expected: only " + (operands.isEmpty() ? "options" : operands) + ")";
+            return "unexpected argument (expected: only " + (operands.isEmpty() ? "options" : operands) + ")";
         }
         if (error instanceof CommandLine.MissingParameterException missing) {
             return missing(missing.getMissing().get(0));
@@ -54,7 +56,10 @@ final class UsageErrors {
 
     static String noCommand(CommandSpec group) {
         return "no such command (expected: "
-                + String.join(" or ", group.subcommands().keySet()) + ")";
+                + (group.parent() == null
+                        ? "one that \"registry help\" lists"
+                        : String.join(" or ", group.subcommands().keySet()))
+                + ")";
     }
 
     /** Refuses what picocli accepts: the empty value of an unset shell variable, and an option in place of a value. */

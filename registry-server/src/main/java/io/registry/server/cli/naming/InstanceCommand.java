@@ -74,7 +74,9 @@ public abstract class InstanceCommand extends ServiceCommand {
         return 0;
     }
 
-    @Command(description = {"Says why consumers are shown an instance, or not.", "Exits with 1 if they are not."})
+    @Command(
+            description = {"Explains why consumers see an instance, or why they do not.", "Exits with 1 if they do not."
+            })
     public static final class Explain extends InstanceCommand {
 
         @Option(names = "--consumer", paramLabel = "NAME", description = "An application, IP address or client id.")
@@ -94,7 +96,7 @@ public abstract class InstanceCommand extends ServiceCommand {
         }
     }
 
-    @Command(description = "Takes an instance out of traffic, also across its restarts.")
+    @Command(description = "Takes an instance out of traffic, even if it restarts.")
     public static final class Disable extends InstanceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -117,7 +119,7 @@ public abstract class InstanceCommand extends ServiceCommand {
         }
     }
 
-    @Command(description = "Ends the disabling of an instance by an operator.")
+    @Command(description = "Puts a disabled instance back into traffic.")
     public static final class Enable extends InstanceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {

@@ -1,0 +1,83 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.SharedServer;
+import io.registry.server.testkit.TestServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a newcomer finds a command, and where its options may stand. */
+@Tag("node")
+@ExtendWith(SharedServer.class)
+class HelpTest {
+
+    private final TestServer server;
+    private final Shell shell;
+
+    HelpTest(TestServer server) {
+        this.server = server;
+        this.shell = Shell.at(server.address());
+    }
+
+    @Test
+    void theHelpOpensWithExamplesAndGroupsTheCommands() {
+        String help = shell.ok("--help");
+
+        assertThat(help)
+                .startsWith("Examples:")
+                .containsSubsequence("\nControl traffic:", "\n  drain ", "\nBack up and recover:", "\n  restore ")
+                .isEqualTo(shell.ok("help"))
+                .isEqualTo(shell.ok("help --help"))
+                .isEqualTo(shell.ok("--server.port=1 -h"));
+        assertThat(help.lines()).allMatch(line -> line.length() <= 100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"help config get", "config help get", "--help config get", "config get -h"})
+    void helpExplainsACommand(String line) {
+        assertThat(shell.ok(line)).startsWith("usage: registry config get ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stauts, status",
+        "-n dev servces, services",
+        "help bakup, backup",
+        "instance --help, instances",
+        "config aply folder, apply"
+    })
+    void aMisspelledCommandGetsASuggestion(String line, String meant) {
+        assertThat(Commands.isMeant(line.split(" ", -1))).isTrue();
+        assertThat(shell.run(line).is(2).err()).contains("Did you mean \"" + meant + "\"?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-n services", "-n", "--token hush", "--password hush status"})
+    void aValueIsNeitherTakenForTheCommandNorShown(String line) {
+        assertThat(shell.run(line).is(2).err()).contains("no such command").doesNotContain("hush");
+    }
+
+    @Test
+    void optionsMayStandBeforeTheCommand() {
+        shell.ok("-g status --server " + server.address() + " config put help --text=found");
+
+        Shell elsewhere = Shell.at(server.address());
+        assertThat(elsewhere.ok("-n " + shell.namespace() + " config --group=status get help"))
+                .isEqualTo("found");
+        assertThat(shell.ok("--json config list")).isEqualTo(shell.ok("config list --json"));
+        assertThat(shell.run("-n dev members").is(2).err()).contains("-n: unknown option");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--debug", "--registry.data-dir backup", "--debug --registry.data-dir backup", "-Dserver.port=1"
+            })
+    void settingsAreLeftToTheServer(String line) {
+        assertThat(Commands.isMeant(line.split(" ", -1))).isFalse();
+    }
+}
