@@ -1,8 +1,11 @@
 package io.registry.server.boot;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Await;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -14,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,25 +28,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@code bin/registry} decides, with a stand-in for the JVM. {@link ReleaseArchiveIT} runs the real one. */
 class StartScriptTest {
 
-    /** In place of a server, it prints its directory, its arguments and its settings from the environment. */
+    /** In place of a server, it prints its directory, its arguments and its settings, and runs until its input ends. */
     private static final String JAVA = """
-            #!/bin/sh
             picked=$JAVA_TOOL_OPTIONS$JDK_JAVA_OPTIONS$_JAVA_OPTIONS
             [ -z "$picked" ] || echo "Picked up $picked" >&2
             case "$*" in
                 -version) printf 'openjdk version "%s"\\n%s\\n' "${JVM_VERSION-17.0.15}" "$JVM_NAME" >&2 ;;
-                *jarmode=tools*) : >app/registry-server.jar ;;
+                *jarmode=tools*) : >registry-server.jar ;;
                 *ArchiveClassesAtExit*)
-                    env >>"${0%/bin/java}/training"
+                    { env; echo "priority $(nice)"; } >>"${0%/bin/java}/training"
                     [ -z "$TRAINING_FAILS" ] || { echo "$TRAINING_FAILS"; exit 1; }
-                    : >../making.aot ;;
-                *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exit 0 ;;
+                    [ -z "$TRAINING_HANGS" ] || { echo $$ >"$TRAINING_HANGS"; exec /bin/sleep 300; }
+                    : >../making/classes.aot ;;
+                *) pwd -P; echo "$*"; env | grep ^REGISTRY_; exec cat ;;
             esac
             """;
 
     private static final String FROM_ARCHIVE = "-XX:SharedArchiveFile=";
 
+    private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+    private static final String REHEARSAL = "--registry.rehearsal=true";
+
     private final Map<String, String> variables = new HashMap<>();
+    private final List<Process> started = new ArrayList<>();
 
     @TempDir
     private Path directory;
@@ -76,14 +84,87 @@ class StartScriptTest {
         script = Files.copy(Path.of("src/main/scripts/registry"), bin.resolve("registry"));
         variables.put("JAVA_HOME", directory.resolve("jdk").toString());
         Files.writeString(installed.resolve("registry-server.jar"), "a jar");
-        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-        Files.setPosixFilePermissions(Files.writeString(java, JAVA), PosixFilePermissions.fromString("rwx------"));
+        provide("java", JAVA);
+    }
+
+    /** Also shows, for each test, that nothing of the script outlives its server. */
+    @AfterEach
+    void endServers() {
+        started.forEach(Process::destroyForcibly);
+        Await.until(
+                "no process of the script is left",
+                WAIT_MAX,
+                () -> ProcessHandle.allProcesses()
+                        .noneMatch(each -> each.info().commandLine().orElse("").contains(script.toString())));
     }
 
     @Test
-    void theClassArchiveIsAnnouncedAndMadeOnce() throws Exception {
-        Run first = run();
-        Run second = run();
+    void twoFirstStartsServeAtOnceAndOneMakesTheArchiveAtTheLowestPriority() throws Exception {
+        shortenSeconds();
+        serve("first");
+        serve("second");
+
+        Await.until(
+                "commands use the archive",
+                WAIT_MAX,
+                () -> run("status").arguments().contains(FROM_ARCHIVE));
+        assertThat(directory.resolve("first.out")).content().doesNotContain(FROM_ARCHIVE);
+        String lowest = new String(
+                        new ProcessBuilder("nice", "-n", "19", "nice")
+                                .start()
+                                .getInputStream()
+                                .readAllBytes(),
+                        UTF_8)
+                .strip();
+        assertThat(Files.readAllLines(directory.resolve("jdk/training")))
+                .filteredOn(line -> line.startsWith("priority"))
+                .containsExactly("priority " + lowest);
+        assertThat(run().arguments()).contains(FROM_ARCHIVE);
+    }
+
+    @Test
+    void aServerThatEndsTakesTheTrainingAndItsFilesAlong() throws Exception {
+        shortenSeconds();
+        Path pid = directory.resolve("pid");
+        variables.put("TRAINING_HANGS", pid.toString());
+        Process server = serve("server");
+        Await.until("the training runs", WAIT_MAX, () -> pid.toFile().length() > 0);
+        ProcessHandle training =
+                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+
+        server.destroyForcibly();
+
+        Await.until("only the script is left", WAIT_MAX, () -> bin.toFile().list().length == 1);
+        assertThat(training.isAlive()).isFalse();
+    }
+
+    @Test
+    void aBusyServerIsLeftAloneAndAJarThatIsReplacedMeanwhileIsNotArchived() throws Exception {
+        Path load = Files.createFile(directory.resolve("load"));
+        Path samples = directory.resolve("samples");
+        shortenSeconds();
+        // The server's CPU time, which grows by a second with each look as long as the load lasts.
+        provide("awk", "[ ! -e '%s' ] || echo >>'%2$s'; wc -l <'%2$s'".formatted(load, samples));
+        serve("server");
+
+        Await.until(
+                "the script has looked often", WAIT_MAX, () -> samples.toFile().length() > 15);
+        assertThat(bin.toFile().list()).containsExactly("registry");
+        Files.writeString(installed.resolve("registry-server.jar"), "the next version");
+        Files.delete(load);
+
+        Path log = bin.resolve("class-archive.log");
+        Await.until(
+                "only the log is added",
+                WAIT_MAX,
+                () -> Files.exists(log) && bin.toFile().list().length == 2);
+        assertThat(log).content().contains("was replaced");
+    }
+
+    @Test
+    void aRehearsalMakesTheClassArchiveBeforeItRuns() throws Exception {
+        Run first = run(REHEARSAL);
+        Run second = run(REHEARSAL);
 
         assertThat(first.err()).singleElement().asString().contains("making a class archive in " + bin);
         assertThat(first.arguments()).contains(FROM_ARCHIVE + cache(bin));
@@ -97,9 +178,9 @@ class StartScriptTest {
     @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     void anAgentReachesOnlyTheServerAndKeepsItsClassArchive(String variable) throws Exception {
         variables.put(variable, "-javaagent:first.jar");
-        Run first = run();
+        Run first = run(REHEARSAL);
         variables.put(variable, "-javaagent:second.jar");
-        Run second = run();
+        Run second = run(REHEARSAL);
 
         assertThat(second.err()).containsExactly("Picked up -javaagent:second.jar");
         assertThat(second.arguments()).contains(FROM_ARCHIVE).isEqualTo(first.arguments());
@@ -112,7 +193,9 @@ class StartScriptTest {
     void anUnpackedJarIsNotCopied() throws Exception {
         Files.createFile(Files.createDirectory(installed.resolve("lib")).resolve("registry-distro-1.jar"));
 
-        assertThat(run().arguments()).contains(FROM_ARCHIVE).endsWith(bin + "/../registry-server.jar");
+        assertThat(run(REHEARSAL).arguments())
+                .contains(FROM_ARCHIVE)
+                .endsWith(bin + "/../registry-server.jar " + REHEARSAL);
         assertThat(cache(bin).resolve("app")).isEmptyDirectory();
     }
 
@@ -127,7 +210,7 @@ class StartScriptTest {
         variables.put("JVM_VERSION", version);
         variables.put("JVM_NAME", name);
 
-        String arguments = run().arguments();
+        String arguments = run(REHEARSAL).arguments();
 
         assertThat(arguments.contains("-XX:FreqInlineSize=")).isEqualTo(inlining);
         assertThat(arguments.contains("-XX:G1ConcRefinementGreenZone=")).isEqualTo(refinement);
@@ -137,44 +220,42 @@ class StartScriptTest {
     void theHeapOfNacosCountsOnlyBesideAVariableOfItsServerAndOursWins() throws Exception {
         variables.putAll(Map.of("JVM_XMS", "1g", "JVM_XMX", "2g", "JVM_XMN", "512m"));
         variables.put("NACOS_CONSOLE_PORT", "tcp://10.0.0.9:8080");
-        assertThat(run().arguments()).doesNotContain("-Xm");
+        assertThat(run(REHEARSAL).arguments()).doesNotContain("-Xm");
         assertThat(directory.resolve("jdk/training")).content().doesNotContain("NACOS_");
 
         variables.put("NACOS_AUTH_ENABLE", "true");
-        assertThat(run().arguments()).contains("-Xms1g -Xmx2g -Xmn512m ");
+        assertThat(run(REHEARSAL).arguments()).contains("-Xms1g -Xmx2g -Xmn512m ");
 
         variables.put("JVM_XMX", "2 GB");
-        assertThat(run().err()).containsExactly("registry: JVM_XMX: 2 GB (expected: a size such as 512m or 2g)");
+        assertThat(run(REHEARSAL).err())
+                .containsExactly("registry: JVM_XMX: 2 GB (expected: a size such as 512m or 2g)");
 
         variables.put("JAVA_OPTS", "-Xmx300m");
-        assertThat(run().arguments()).containsOnlyOnce("-Xm");
+        assertThat(run(REHEARSAL).arguments()).containsOnlyOnce("-Xm");
     }
 
     @Test
     void aFailedTrainingIsReportedAndTheServerStartsWithout() throws Exception {
         variables.put("TRAINING_FAILS", "no space left");
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         Path log = bin.resolve("class-archive.log");
-        assertThat(run.err())
-                .hasSize(2)
-                .endsWith("registry: starting without a class archive: making it failed, see " + log);
+        assertThat(run.err()).hasSize(2).endsWith("registry: making the class archive failed, see " + log);
         assertThat(log).hasContent("no space left");
         assertThat(run.arguments()).doesNotContain(FROM_ARCHIVE);
     }
 
     @Test
     void aTrainingThatWasBrokenOffIsRepeatedOnceItIsOld() throws Exception {
-        run();
+        run(REHEARSAL);
         Files.delete(cache(bin).resolve("classes.aot"));
-        Path work = Files.createDirectory(bin.resolve("making-broken"));
+        Path work = Files.createDirectory(cache(bin).resolve("making"));
 
-        Run soon = run();
+        Run soon = run(REHEARSAL);
         FileTime anHourAgo = FileTime.from(Instant.now().minus(Duration.ofHours(1)));
         Files.setLastModifiedTime(cache(bin), anHourAgo);
-        Files.setLastModifiedTime(work, anHourAgo);
-        Run later = run();
+        Run later = run(REHEARSAL);
 
         assertThat(soon.err()).singleElement().asString().contains("is unfinished");
         assertThat(soon.arguments()).doesNotContain(FROM_ARCHIVE);
@@ -186,7 +267,7 @@ class StartScriptTest {
     void theTrainingDoesNotGetTheServersSettings() throws Exception {
         variables.put("REGISTRY_CLUSTER_MEMBERS", "127.0.0.1:1,127.0.0.1:2");
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         assertThat(Files.readAllLines(directory.resolve("jdk/training")))
                 .filteredOn(line -> line.startsWith("REGISTRY_"))
@@ -198,7 +279,7 @@ class StartScriptTest {
     void classArchivesCanBeKeptElsewhere() throws Exception {
         variables.put("REGISTRY_CLASS_CACHE", "classes");
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         assertThat(run.arguments()).contains(FROM_ARCHIVE + cache(caller.resolve("classes")));
         assertThat(run.settings()).isEmpty();
@@ -211,7 +292,7 @@ class StartScriptTest {
         Path place = installed.resolve("registry-server.jar/classes");
         variables.put("REGISTRY_CLASS_CACHE", place.toString());
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         assertThat(run.err()).singleElement().asString().contains("cannot write to " + place);
         assertThat(run.arguments()).doesNotContain(FROM_ARCHIVE);
@@ -219,13 +300,13 @@ class StartScriptTest {
 
     @Test
     void onlyTheReleaseArchiveRunsInItsHome() throws Exception {
-        assertThat(run().directory()).isEqualTo(caller);
+        assertThat(run(REHEARSAL).directory()).isEqualTo(caller);
 
         Files.createDirectory(installed.resolve("config"));
         assertThat(run("--server.port=0").directory()).isEqualTo(installed);
 
         variables.put("REGISTRY_HOME", directory.toString());
-        Run elsewhere = run();
+        Run elsewhere = run(REHEARSAL);
         assertThat(elsewhere.directory()).isEqualTo(directory);
         assertThat(elsewhere.settings()).isEmpty();
     }
@@ -235,7 +316,7 @@ class StartScriptTest {
         Files.move(installed.resolve("registry-server.jar"), bin.resolve("registry-server.jar"));
         Files.createDirectory(installed.resolve("config"));
 
-        assertThat(run().directory()).isEqualTo(caller);
+        assertThat(run(REHEARSAL).directory()).isEqualTo(caller);
     }
 
     @Test
@@ -244,7 +325,7 @@ class StartScriptTest {
         Path relative = Files.createSymbolicLink(directory.resolve("link"), directory.relativize(script));
         script = Files.createSymbolicLink(caller.resolve("registry"), relative);
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         assertThat(run.directory()).isEqualTo(installed);
         assertThat(run.arguments()).contains(FROM_ARCHIVE + cache(bin));
@@ -255,7 +336,7 @@ class StartScriptTest {
         Files.createDirectory(installed.resolve("config"));
         script = Files.createSymbolicLink(directory.resolve("bin"), bin).resolve("registry");
 
-        assertThat(run().directory()).isEqualTo(installed);
+        assertThat(run(REHEARSAL).directory()).isEqualTo(installed);
     }
 
     @Test
@@ -264,7 +345,7 @@ class StartScriptTest {
         variables.put("JAVA_HOME", "jdk");
         Files.move(directory.resolve("jdk"), caller.resolve("jdk"));
 
-        assertThat(run().arguments()).contains(FROM_ARCHIVE);
+        assertThat(run(REHEARSAL).arguments()).contains(FROM_ARCHIVE);
     }
 
     @Test
@@ -272,7 +353,7 @@ class StartScriptTest {
         Files.createDirectory(installed.resolve("config"));
         variables.put("REGISTRY_HOME", "nowhere");
 
-        Run run = run();
+        Run run = run(REHEARSAL);
 
         assertThat(run.status()).isOne();
         assertThat(run.err()).singleElement().asString().contains("REGISTRY_HOME: nowhere (expected: ");
@@ -280,11 +361,12 @@ class StartScriptTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "-?", "--version", "status", "backup"})
+    @ValueSource(
+            strings = {"--help", "-?", "--version", "status", "backup", "help", "-n dev services", "--json status"})
     void aCommandStaysInTheCallersDirectoryAndMakesNoClassArchive(String command) throws Exception {
         Files.createDirectory(installed.resolve("config"));
 
-        Run run = run(command);
+        Run run = run(command.split(" ", -1));
 
         assertThat(run.directory()).isEqualTo(caller);
         assertThat(run.arguments()).endsWith(" " + command);
@@ -292,19 +374,53 @@ class StartScriptTest {
         assertThat(bin.toFile().list()).containsExactly("registry");
     }
 
-    private Run run(String... arguments) throws IOException, InterruptedException {
+    private void provide(String program, String text) throws IOException {
+        Path file = Files.createDirectories(directory.resolve("jdk/bin")).resolve(program);
+        Files.writeString(file, "#!/bin/sh\n" + text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private void shortenSeconds() throws IOException {
+        provide("sleep", "exec /bin/sleep 0.05");
+        variables.put("PATH", directory.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+    }
+
+    private Process serve(String name) throws IOException {
+        Process server = start(name);
+        Await.until(
+                name + " serves",
+                WAIT_MAX,
+                () -> directory.resolve(name + ".out").toFile().length() > 0);
+        return server;
+    }
+
+    private Run run(String... arguments) {
+        try {
+            Process process = start("run", arguments);
+            process.getOutputStream().close();
+            return new Run(
+                    process.onExit().join().exitValue(),
+                    Files.readAllLines(directory.resolve("run.out")),
+                    Files.readAllLines(directory.resolve("run.err")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Process start(String name, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", script.toString()));
         command.addAll(List.of(arguments));
-        Path out = directory.resolve("out");
-        Path err = directory.resolve("err");
+        Path out = directory.resolve(name + ".out");
+        Path err = directory.resolve(name + ".err");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(caller.toFile())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
-        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
+        builder.environment().keySet().removeIf(key -> key.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
         builder.environment().putAll(variables);
-        int status = builder.start().waitFor();
-        return new Run(status, Files.readAllLines(out), Files.readAllLines(err));
+        Process process = builder.start();
+        started.add(process);
+        return process;
     }
 
     private static Path cache(Path parent) throws IOException {
