@@ -85,7 +85,8 @@ final class RaftPortServer implements Closeable {
 
     void open(InetSocketAddress address) throws IOException {
         server.setReuseAddress(true);
-        server.bind(address);
+        // With the default backlog of 50, the system would drop a member's connection that follows a burst of others.
+        server.bind(address, 1024);
         threads.execute(this::accept);
     }
 
