@@ -17,6 +17,7 @@ import com.sun.jdi.event.Event;
 import com.sun.jdi.event.EventSet;
 import com.sun.jdi.event.VMDeathEvent;
 import com.sun.jdi.event.VMDisconnectEvent;
+import com.sun.jdi.request.EventRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -85,8 +86,10 @@ final class Lookups {
     static Lookups of(String mainClass, String... arguments) throws Exception {
         LaunchingConnector connector = Bootstrap.virtualMachineManager().defaultConnector();
         Map<String, Connector.Argument> settings = connector.defaultArguments();
-        argument(settings, "main").setValue(mainClass + " " + String.join(" ", arguments));
-        argument(settings, "options").setValue("-cp \"" + System.getProperty("java.class.path") + "\"");
+        argument(settings, "main").setValue(mainClass + " \"" + String.join("\" \"", arguments) + "\"");
+        argument(settings, "options")
+                .setValue("-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp \"" + System.getProperty("java.class.path")
+                        + "\"");
         VirtualMachine machine = connector.launch(settings);
         Lookups lookups = new Lookups();
         try {
@@ -136,9 +139,11 @@ final class Lookups {
             for (ReferenceType each : machine.classesByName(type)) {
                 for (Method method : each.methods()) {
                     if (names.contains(method.name()) && method.location() != null) {
-                        machine.eventRequestManager()
-                                .createBreakpointRequest(method.location())
-                                .enable();
+                        EventRequest breakpoint =
+                                machine.eventRequestManager().createBreakpointRequest(method.location());
+                        // By default, each lookup would stop all threads while the client's deadlines run on.
+                        breakpoint.setSuspendPolicy(EventRequest.SUSPEND_EVENT_THREAD);
+                        breakpoint.enable();
                     }
                 }
             }
