@@ -46,7 +46,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- With a common pool of one thread, as on two cores, every CompletableFuture would start a thread of its own. -->
-    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm-options>
+    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.extensions}</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <test.bounds/>
@@ -54,6 +54,9 @@
     <server.forks>3</server.forks>
     <!-- Tests with these tags are left out, unless the profile of that name is on. -->
     <excludedGroups>long,slow</excludedGroups>
+    <!-- What a test prints goes to a file beside its report, which a failure names. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <test.extensions>-Djunit.jupiter.extensions.autodetection.enabled=${maven.test.redirectTestOutputToFile}</test.extensions>
     <!-- A test that is chosen by name is in only one of the modules that are built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -88,7 +91,8 @@
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <!-- From version 4 on it needs Maven 3.9. -->
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
-    <surefire-plugin.version>3.5.4</surefire-plugin.version>
+    <!-- With 3.5.4 and 3.5.6, each nested test class overwrites the output file of the one before. -->
+    <surefire-plugin.version>3.5.2</surefire-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <shade-plugin.version>3.6.1</shade-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
@@ -391,6 +395,9 @@
         <version>${spotless-plugin.version}</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
@@ -535,6 +542,23 @@
             <artifactId>build-helper-maven-plugin</artifactId>
             <version>${build-helper-plugin.version}</version>
             <executions>
+              <execution>
+                <id>all-tests</id>
+                <goals>
+                  <goal>add-test-source</goal>
+                  <goal>add-test-resource</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>../registry-api/src/all-tests/java</source>
+                  </sources>
+                  <resources>
+                    <resource>
+                      <directory>../registry-api/src/all-tests/resources</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
               <execution>
                 <!-- The name that Java derives from the file name, which existing programs require. -->
                 <id>module-name</id>

@@ -58,10 +58,34 @@
                   <groupId>io.grpc</groupId>
                   <artifactId>grpc-netty-shaded</artifactId>
                   <version>${grpc.oldest-version}</version>
+                  <!-- The class path has these already, and Maven would warn of each. -->
+                  <exclusions>
+                    <exclusion>
+                      <groupId>com.google.code.gson</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>com.google.guava</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>io.perfmark</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>org.codehaus.mojo</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </dependency>
               </additionalClasspathDependencies>
               <systemPropertyVariables>
                 <tests.grpc.version>${grpc.oldest-version}</tests.grpc.version>
+                <tests.report-suffix>-grpc-${grpc.oldest-version}</tests.report-suffix>
               </systemPropertyVariables>
               <reportNameSuffix>grpc-${grpc.oldest-version}</reportNameSuffix>
             </configuration>

@@ -1,0 +1,35 @@
+package io.registry.testing;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
+
+/** Adds to a failure the name of the file in which Maven keeps the test's output, and marks the place in that file. */
+public final class OutputFileNote implements AfterEachCallback, AfterAllCallback {
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        Throwable failure = context.getExecutionException().orElse(null);
+        if (failure == null || failure instanceof TestAbortedException) {
+            return;
+        }
+        System.out.println("FAILED: " + context.getDisplayName());
+        Class<?> test = context.getRequiredTestClass();
+        String reports = test.getNestHost().getName().endsWith("Test") ? "surefire-reports" : "failsafe-reports";
+        String file = test.getName() + System.getProperty("tests.report-suffix", "") + "-output.txt";
+        failure.addSuppressed(new Note(Path.of("target", reports, file)));
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        afterEach(context);
+    }
+
+    private static final class Note extends Exception {
+        Note(Path file) {
+            super("the test's output is in " + file.toAbsolutePath(), null, false, false);
+        }
+    }
+}
