@@ -5,6 +5,9 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+  # The long suite, each night.
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
@@ -12,7 +15,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 60 }}
     strategy:
       fail-fast: false
       matrix:
@@ -28,6 +31,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The tests of upgrades build earlier releases.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -36,7 +41,8 @@ jobs:
         with:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
-      - run: bash .ci/run
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/run ${{ github.event_name == 'schedule' && 'long' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
