@@ -11,8 +11,10 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the address at which other hosts can reach this machine. */
@@ -20,11 +22,17 @@ public final class LocalAddress {
 
     private static final String LOOPBACK = "127.0.0.1";
 
+    /** The names that container engines and hypervisors give to networks that only this host can reach. */
+    private static final Pattern BRIDGE =
+            Pattern.compile("(docker|podman|cni|virbr|lx[cd]br|vmnet|vboxnet).*|br-\\p{XDigit}{12}");
+
+    record Candidate(String network, int index, InetAddress address) {}
+
     private LocalAddress() {}
 
     /**
      * Returns the first IPv4 address of an active non-loopback interface, else the first such IPv6 address, else
-     * 127.0.0.1.
+     * 127.0.0.1. Interfaces count in the order of their index, and the bridges of containers only if there is no other.
      */
     public static String find() {
         return first(ofNetworks());
@@ -75,19 +83,31 @@ public final class LocalAddress {
     }
 
     private static List<InetAddress> ofNetworks() {
-        List<InetAddress> found = new ArrayList<>();
+        List<Candidate> found = new ArrayList<>();
         try {
             for (NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces())) {
                 if (network.isUp() && !network.isLoopback()) {
                     Collections.list(network.getInetAddresses()).stream()
                             .filter(LocalAddress::isForOthers)
-                            .forEach(found::add);
+                            .forEach(each -> found.add(new Candidate(network.getName(), network.getIndex(), each)));
                 }
             }
         } catch (SocketException e) {
             // Use the addresses found so far.
         }
-        return found;
+        return inOrder(found);
+    }
+
+    /** The JDK lists the newest interface first, and a bridge has the same address on every host. */
+    static List<InetAddress> inOrder(List<Candidate> found) {
+        List<Candidate> own = found.stream()
+                .filter(each -> !BRIDGE.matcher(each.network()).matches())
+                .toList();
+        return (own.isEmpty() ? found : own)
+                .stream()
+                        .sorted(Comparator.comparingInt(Candidate::index))
+                        .map(Candidate::address)
+                        .toList();
     }
 
     private static boolean isForOthers(InetAddress address) {

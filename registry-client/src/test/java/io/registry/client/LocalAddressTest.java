@@ -36,6 +36,18 @@ class LocalAddressTest {
     }
 
     @Test
+    void theOldestInterfaceThatIsNoContainerBridgeComesFirst() {
+        var docker = new LocalAddress.Candidate("docker0", 3, address("172.17.0.1"));
+        var compose = new LocalAddress.Candidate("br-0123456789ab", 4, address("172.18.0.1"));
+        var bond = new LocalAddress.Candidate("bond0", 5, address("10.0.0.7"));
+        var tunnel = new LocalAddress.Candidate("tun0", 6, address("10.8.0.2"));
+
+        assertThat(LocalAddress.inOrder(List.of(tunnel, bond, compose, docker)))
+                .isEqualTo(addresses("10.0.0.7", "10.8.0.2"));
+        assertThat(LocalAddress.inOrder(List.of(compose, docker))).isEqualTo(addresses("172.17.0.1", "172.18.0.1"));
+    }
+
+    @Test
     void ipv6CountsWhereThereIsNoIpv4() {
         assertThat(LocalAddress.first(addresses("2001:db8::7", "10.0.0.7", "10.0.0.8")))
                 .isEqualTo("10.0.0.7");

@@ -40,6 +40,7 @@ final class ClientSettings {
 
     private static final String LABELS = OWN + "labels";
     private static final String ZONE = OWN + "zone";
+    private static final String CLIENT_IP = OWN + "client-ip";
     private static final String CLOUD_ZONE = "spring.cloud.loadbalancer.zone";
     private static final Pattern ZONE_LABEL = Pattern.compile("(?:^|,)\\s*zone\\s*=\\s*([^,\\s]+)");
 
@@ -72,6 +73,7 @@ final class ClientSettings {
         typed("cache.load-at-start", "namingLoadCacheAtStart", options.cache().loadAtStart());
         tls(options.tls());
         labels(options);
+        clientAddress();
     }
 
     /** Reads the settings before there are beans. Returns nothing if the client is disabled. */
@@ -219,6 +221,16 @@ final class ClientSettings {
         }
         if (isSet("tls.key") && value("registry.tls-certificate").isEmpty()) {
             throw invalid(PREFIX + "tls.certificate", "nothing", "the certificate of " + PREFIX + "tls.key");
+        }
+    }
+
+    /** Operators know an application by the address that it registers, and name that one in a gray release. */
+    private void clientAddress() {
+        String registered =
+                binder.bind("registry.registration.ip", String.class).orElse("").strip();
+        if (!registered.isEmpty()
+                && synonyms(CLIENT_IP).allMatch(name -> value(name).isEmpty() && System.getProperty(name) == null)) {
+            merged.put(CLIENT_IP, registered);
         }
     }
 

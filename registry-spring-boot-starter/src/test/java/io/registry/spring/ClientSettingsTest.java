@@ -56,6 +56,17 @@ class ClientSettingsTest {
     }
 
     @Test
+    void theRegisteredAddressIsDeclaredUnlessAnotherIsSet() {
+        String registered = "registry.registration.ip=127.0.0.5";
+        String other = "registry.client.properties.com.alibaba.nacos.client.local.ip=127.0.0.6";
+
+        assertThat(properties(contexts.start(new StubClient(), registered)))
+                .containsEntry("registry.client-ip", "127.0.0.5");
+        assertThat(properties(contexts.start(new StubClient(), registered, other)))
+                .doesNotContainKey("registry.client-ip");
+    }
+
+    @Test
     void everyTypedSettingArrives() {
         assertThat(properties("endpoint=list:81 endpoint-context-path=e endpoint-cluster-name=c context-path=/"
                         + " transport=HTTP grpc-port-offset=7 request-timeout=2s redo-interval=150"

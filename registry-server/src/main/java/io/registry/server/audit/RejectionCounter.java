@@ -42,7 +42,7 @@ final class RejectionCounter {
         if (counts.isEmpty() && others == 0) {
             sinceMillis = entry.atMillis();
         }
-        Key key = new Key(refused.origin(), refused.action(), refused.reason());
+        Key key = new Key(refused.origin().proven(), refused.action(), refused.reason());
         Count count = counts.get(key);
         if (count != null) {
             count.more++;

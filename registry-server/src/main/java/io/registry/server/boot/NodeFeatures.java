@@ -29,6 +29,7 @@ import io.registry.server.ldap.LdapFeature;
 import io.registry.server.metrics.CoreMeters;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.mirror.MirrorFeature;
+import io.registry.server.net.ip.IpNetworks;
 import io.registry.server.oidc.OidcFeature;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.HeapShares;
@@ -150,6 +151,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
         return new GrpcFeature(
                 context,
                 base.properties().grpcConfig(),
+                IpNetworks.of(base.properties().access().trustedProxies()),
                 base.tls().grpc(),
                 counters,
                 new Pushes(base.info().ip(), identity.id().toString(), identity.incarnation()),

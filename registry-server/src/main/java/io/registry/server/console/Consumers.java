@@ -65,7 +65,7 @@ final class Consumers {
     /**
      * Revisions are those of {@code member}. {@code holds} is null if it was not asked for or is uncertain.
      *
-     * @param ip the socket's address
+     * @param ip the socket's address, or behind a trusted proxy the declared one
      * @param clientIp the address that the client declares, if any: untrusted text, for display and search only
      * @param zone the consumer's, if the service has a traffic rule; {@code *} if it asks for all, empty if it has none
      */
@@ -178,8 +178,8 @@ final class Consumers {
         ConnectionDetails connection = core.clients().details(state.client());
         if (connection != null) {
             return new Identity(
-                    connection.remoteIp(),
-                    truncate(connection.clientIp()),
+                    connection.address().apparent(),
+                    truncate(connection.address().declared()),
                     truncate(connection.appName()),
                     truncate(connection.version()),
                     "grpc");

@@ -54,6 +54,7 @@ public final class SubscriberProblems implements ProblemSource {
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()
-                : UntrustedText.sanitize(details.appName()) + " at " + details.remoteIp() + ":" + details.remotePort();
+                : UntrustedText.sanitize(details.appName()) + " at "
+                        + details.address().apparent() + ":" + details.remotePort();
     }
 }

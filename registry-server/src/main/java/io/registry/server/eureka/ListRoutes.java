@@ -249,7 +249,9 @@ final class ListRoutes {
         }
         // It must scrape every instance, and its Eureka discovery cannot send a parameter.
         boolean prometheus = zone == null && call.agent().startsWith("Prometheus/");
-        Snapshot snapshot = snapshots.of(scope, prometheus ? Viewer.WHOLE : Viewer.of(zone, call.remoteAddress()));
+        Snapshot snapshot = snapshots.of(
+                scope,
+                prometheus ? Viewer.WHOLE : Viewer.of(zone, call.address().apparent()));
         return new View(snapshot, permissions.hidden(call, scope, snapshot.services()), Encoding.of(call));
     }
 

@@ -59,7 +59,10 @@ record Permissions(AccessPolicy policy) {
             return null;
         }
         Attempt attempt = new Attempt(
-                Credentials.of(null, call.remoteAddress()), call.origin(), call.method() + " " + call.path(), service);
+                Credentials.of(null, call.address().proven()),
+                call.origin(),
+                call.method() + " " + call.path(),
+                service);
         return policy.decideAgain(attempt, call.caller(), rule, Resource.of(service))
                 .refusal();
     }

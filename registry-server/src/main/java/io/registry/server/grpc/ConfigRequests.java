@@ -170,7 +170,7 @@ public final class ConfigRequests {
         admitted.forEach(each -> all.put(
                 each.getKey(),
                 new ConfigListenerView(
-                        caller.origin().address(),
+                        caller.origin().apparentAddress(),
                         caller.application(),
                         Origin.Protocol.GRPC,
                         Objects.requireNonNullElse(each.getValue().md5(), ""),

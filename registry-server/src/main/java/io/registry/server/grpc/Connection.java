@@ -13,6 +13,7 @@ import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.Viewer;
+import io.registry.server.net.ip.CallerAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +52,7 @@ final class Connection {
     private final ClientId client;
     private final InetSocketAddress remote;
     private final Executor transport;
-    private final Origin origin;
+    private final CallerAddress source;
     private final long openedMillis;
     private final long openedNanos;
     private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
@@ -60,6 +61,7 @@ final class Connection {
     private final OutboundResponses answers;
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
+    private volatile Origin origin;
     private volatile String application = "";
     private volatile GrayClient claims = NO_CLAIMS;
     private volatile MessageLimit limit = BEFORE_SETUP;
@@ -76,6 +78,7 @@ final class Connection {
     Connection(
             ClientId client,
             InetSocketAddress remote,
+            boolean proxied,
             Executor transport,
             OutboundBudget outbound,
             long openedMillis,
@@ -84,7 +87,8 @@ final class Connection {
         this.remote = remote;
         this.transport = transport;
         this.answers = new OutboundResponses(outbound, transport);
-        this.origin = Origin.of(Origin.Protocol.GRPC, remote.getAddress().getHostAddress());
+        this.source = new CallerAddress(remote.getAddress().getHostAddress(), "", proxied);
+        this.origin = Origin.of(Origin.Protocol.GRPC, source);
         this.openedMillis = openedMillis;
         this.openedNanos = nowNanos;
         this.activeNanos = nowNanos;
@@ -106,8 +110,13 @@ final class Connection {
         return origin;
     }
 
+    /** Returns what the socket proves. */
+    CallerAddress source() {
+        return source;
+    }
+
     String remoteIp() {
-        return origin.address();
+        return source.proven();
     }
 
     long openedMillis() {
@@ -138,14 +147,12 @@ final class Connection {
     void joined(StreamWriter joinedStream, ConnectionDetails details, MessageLimit joinedLimit) {
         stream = joinedStream;
         application = details.appName();
-        claims = new GrayClient(
-                details.clientIp().isBlank() ? details.remoteIp() : details.clientIp(),
-                details.labels(),
-                details.version());
+        origin = Origin.of(Origin.Protocol.GRPC, details.address());
+        claims = new GrayClient(details.address().claimed(), details.labels(), details.version());
         // By its name, since a mirror of an earlier version knows nothing of zones.
         everything = application.equals(MirrorIds.APPLICATION)
                 ? Selection.ALL
-                : Selection.of("", Viewer.of(details.zone(), details.remoteIp(), /* filtersClusters= */ true));
+                : Selection.of("", Viewer.of(details.zone(), origin.apparentAddress(), /* filtersClusters= */ true));
         limit = joinedLimit;
     }
 

@@ -12,6 +12,7 @@ import io.registry.server.core.push.Pusher;
 import io.registry.server.grpc.Connection.State;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.Sockets;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +33,7 @@ public final class ConnectionManager implements ClientResets {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionManager.class);
     private final GrpcConfig.Limits limits;
+    private final IpNetworks trustedProxies;
     private final ConnectionOperator operator;
     private final GrpcCounters counters;
     private final Sockets sockets;
@@ -57,6 +59,7 @@ public final class ConnectionManager implements ClientResets {
      */
     ConnectionManager(
             GrpcConfig.Limits limits,
+            IpNetworks trustedProxies,
             OutboundBudget outbound,
             ConnectionOperator operator,
             GrpcCounters counters,
@@ -66,6 +69,7 @@ public final class ConnectionManager implements ClientResets {
             LongSupplier millis,
             LongSupplier nanos) {
         this.limits = limits;
+        this.trustedProxies = trustedProxies;
         this.outbound = outbound;
         this.operator = operator;
         this.counters = counters;
@@ -90,7 +94,13 @@ public final class ConnectionManager implements ClientResets {
     Connection opened(InetSocketAddress remote) {
         long now = millis.getAsLong();
         Connection connection = new Connection(
-                ConnectionIds.of(now, remote), remote, sockets.thread(remote), outbound, now, nanos.getAsLong());
+                ConnectionIds.of(now, remote),
+                remote,
+                trustedProxies.contains(remote.getAddress()),
+                sockets.thread(remote),
+                outbound,
+                now,
+                nanos.getAsLong());
         int pending = connections.size() - registered.get();
         if (pending >= limits.pending()) {
             connection.end();
@@ -105,7 +115,7 @@ public final class ConnectionManager implements ClientResets {
 
     void closed(Connection connection) {
         connections.remove(connection.client().value(), connection);
-        ended(connection);
+        broke(connection);
     }
 
     /** Returns why a setup on this transport would be rejected, or null. */
@@ -147,15 +157,22 @@ public final class ConnectionManager implements ClientResets {
         counters.setups.increment();
         proxies.onSetup(connection);
         if (!connection.move(State.JOINING, State.REGISTERED)) {
-            left(connection);
+            left(connection, false);
         }
         return null;
     }
 
-    /** Removes the client after its stream or transport has closed. */
+    /** Removes the client after its stream or transport has broken off, which a proxy may have caused. */
+    void broke(Connection connection) {
+        if (connection.end() == State.REGISTERED) {
+            left(connection, connection.source().proxied());
+        }
+    }
+
+    /** Removes the client after it, or this node, has ended its stream. */
     void ended(Connection connection) {
         if (connection.end() == State.REGISTERED) {
-            left(connection);
+            left(connection, false);
         }
     }
 
@@ -220,7 +237,7 @@ public final class ConnectionManager implements ClientResets {
                                 request, host, port, connection.client().value()));
     }
 
-    private void left(Connection connection) {
+    private void left(Connection connection, boolean mayReturn) {
         registered.decrementAndGet();
         perAddress.computeIfPresent(connection.remoteIp(), ConnectionManager::oneLess);
         perApplication.computeIfPresent(connection.application(), ConnectionManager::oneLess);
@@ -230,6 +247,8 @@ public final class ConnectionManager implements ClientResets {
         }
         if (connection.timedOut() && !drained) {
             operator.timedOut(connection.client());
+        } else if (mayReturn && !drained) {
+            operator.interrupted(connection.client());
         } else {
             operator.gone(connection.client(), drained);
         }

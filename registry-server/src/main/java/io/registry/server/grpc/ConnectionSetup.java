@@ -134,9 +134,8 @@ final class ConnectionSetup {
             }
         }
         return new ConnectionDetails(
-                connection.remoteIp(),
+                connection.source().declaring(bounded(message.clientIp())),
                 connection.remote().getPort(),
-                bounded(message.clientIp()),
                 bounded(setup.clientVersion()),
                 labels.getOrDefault(ConnectionSetupRequest.LABEL_APP, "unknown"),
                 labels,

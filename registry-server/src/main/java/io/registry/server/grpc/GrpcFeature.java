@@ -6,6 +6,7 @@ import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.PortTls;
+import io.registry.server.net.ip.IpNetworks;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC protocol of the SDKs. The node opens and closes its port, in order with its other ports. */
@@ -18,6 +19,7 @@ public final class GrpcFeature implements Feature {
     public GrpcFeature(
             NodeContext node,
             GrpcConfig config,
+            IpNetworks trustedProxies,
             @Nullable PortTls tls,
             GrpcCounters counters,
             Pushes pushes,
@@ -27,6 +29,7 @@ public final class GrpcFeature implements Feature {
         Operators operators = node.operators();
         server = SdkServer.over(
                 config,
+                trustedProxies,
                 tls,
                 node.readiness(),
                 operators.connections(),

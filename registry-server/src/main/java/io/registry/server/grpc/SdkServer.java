@@ -18,6 +18,7 @@ import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.net.AcceptedSockets;
 import io.registry.server.net.PortTls;
+import io.registry.server.net.ip.IpNetworks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -103,6 +104,7 @@ public final class SdkServer {
      */
     public static SdkServer over(
             GrpcConfig config,
+            IpNetworks trustedProxies,
             @Nullable PortTls tls,
             Readiness readiness,
             ConnectionOperator connections,
@@ -124,6 +126,7 @@ public final class SdkServer {
                 HANDSHAKE_TIMEOUT);
         ConnectionManager manager = new ConnectionManager(
                 limits,
+                trustedProxies,
                 new OutboundBudget(config.unfinished().outboundBytesMax()),
                 connections,
                 counters,

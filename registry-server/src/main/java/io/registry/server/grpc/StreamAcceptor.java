@@ -168,7 +168,9 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         @Override
         public void onCancel() {
             writer.over();
-            ended();
+            if (isTheStream()) {
+                manager.broke(connection);
+            }
         }
 
         private void ended() {

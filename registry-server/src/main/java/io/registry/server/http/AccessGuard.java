@@ -61,7 +61,7 @@ public final class AccessGuard implements Guard {
     }
 
     private static Credentials credentials(Rule rule, HttpCall call) {
-        String address = call.remoteAddress();
+        String address = call.address().proven();
         String token = token(call);
         if (token != null || rule.need() == Rule.Need.NOTHING) {
             return new Credentials(token, null, null, address);

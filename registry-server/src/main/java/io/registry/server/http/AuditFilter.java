@@ -111,7 +111,8 @@ public final class AuditFilter implements CallListener {
     }
 
     private static Attempt login(HttpCall call) {
-        Credentials claimed = new Credentials(null, call.params().raw("username"), null, call.remoteAddress());
+        Credentials claimed = new Credentials(
+                null, call.params().raw("username"), null, call.address().proven());
         return new Attempt(claimed, call.origin(), call.method() + " " + call.path(), null);
     }
 

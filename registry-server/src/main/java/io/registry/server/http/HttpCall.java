@@ -3,7 +3,9 @@ package io.registry.server.http;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Principal;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -31,7 +33,7 @@ public final class HttpCall {
     private final String path;
     private final Params params;
     private final Headers headers;
-    private final String remoteAddress;
+    private final CallerAddress source;
     private final Principal caller;
     private final byte[] body;
     private final @Nullable Route route;
@@ -45,7 +47,11 @@ public final class HttpCall {
     }
 
     public HttpCall(String method, String path, Params params, Headers headers, String remoteAddress) {
-        this(method, path, params, headers, remoteAddress, Principal.ANONYMOUS, NO_BODY, null);
+        this(method, path, params, headers, CallerAddress.direct(remoteAddress));
+    }
+
+    public HttpCall(String method, String path, Params params, Headers headers, CallerAddress source) {
+        this(method, path, params, headers, source, Principal.ANONYMOUS, NO_BODY, null);
     }
 
     private HttpCall(
@@ -53,7 +59,7 @@ public final class HttpCall {
             String path,
             Params params,
             Headers headers,
-            String remoteAddress,
+            CallerAddress source,
             Principal caller,
             byte[] body,
             @Nullable Route route) {
@@ -61,7 +67,7 @@ public final class HttpCall {
         this.path = path;
         this.params = params;
         this.headers = headers;
-        this.remoteAddress = remoteAddress;
+        this.source = source;
         this.caller = caller;
         this.body = body;
         this.route = route;
@@ -69,17 +75,17 @@ public final class HttpCall {
 
     /** Returns a copy with the route that serves it. */
     public HttpCall on(Route route) {
-        return new HttpCall(method, path, params.on(route), headers, remoteAddress, caller, body, route);
+        return new HttpCall(method, path, params.on(route), headers, source, caller, body, route);
     }
 
     /** Returns a copy with a body that is not a form. */
     public HttpCall with(byte[] body) {
-        return new HttpCall(method, path, params, headers, remoteAddress, caller, body, route);
+        return new HttpCall(method, path, params, headers, source, caller, body, route);
     }
 
     /** Returns a copy with the authenticated caller. */
     public HttpCall by(Principal principal) {
-        return new HttpCall(method, path, params, headers, remoteAddress, principal, body, route);
+        return new HttpCall(method, path, params, headers, source, principal, body, route);
     }
 
     public Principal caller() {
@@ -149,13 +155,17 @@ public final class HttpCall {
         return agent.isEmpty() ? header("Client-Version") : agent;
     }
 
-    public String remoteAddress() {
-        return remoteAddress;
+    /** Returns the caller's address. It declares the first of {@code X-Forwarded-For}, or else {@code X-Real-IP}. */
+    public CallerAddress address() {
+        String forwarded = headers.header("X-Forwarded-For");
+        String declared =
+                forwarded == null ? headers.header("X-Real-IP") : forwarded.split(",", 2)[0];
+        return declared == null ? source : source.declaring(UntrustedText.sanitize(declared));
     }
 
     /** Returns the caller as the audit log records it. */
     public Origin origin() {
-        return Origin.of(Origin.Protocol.HTTP, remoteAddress).as(caller.isKnown() ? caller.label() : null);
+        return Origin.of(Origin.Protocol.HTTP, address()).as(caller.isKnown() ? caller.label() : null);
     }
 
     /** Returns the decoded segment of the path that the route names like this parameter. */

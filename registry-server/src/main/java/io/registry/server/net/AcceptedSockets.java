@@ -1,5 +1,6 @@
 package io.registry.server.net;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
@@ -28,6 +29,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     private final ConcurrentMap<SocketAddress, Channel> open = new ConcurrentHashMap<>();
     private final ConcurrentMap<EventLoop, TransportThread> threads = new ConcurrentHashMap<>();
     private final EventLoops loops = new EventLoops();
+    private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private final int max;
     private final Runnable refused;
     private final @Nullable PortTls tls;
@@ -121,7 +123,20 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         if (tls != null) {
             channel.pipeline().addFirst(new OptionalTlsHandler(tls, firstByteTimeout));
         }
+        channel.pipeline().addFirst(new FirstBytesHandler());
         return true;
+    }
+
+    private final class FirstBytesHandler extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof ByteBuf bytes) {
+                Channel channel = context.channel();
+                proxyHeaders.inspect(bytes.nioBuffer(), channel.localAddress(), channel.remoteAddress());
+            }
+            context.pipeline().remove(this);
+            context.fireChannelRead(message);
+        }
     }
 
     /** The listening channel's first handler. Netty passes each accepted socket as a message. */

@@ -40,6 +40,7 @@ import io.registry.server.core.service.MassLossProtection;
 import io.registry.server.core.service.OverrideWatch;
 import io.registry.server.core.service.ServiceAnswer;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.net.ip.CallerAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -175,7 +176,7 @@ public final class CoreFixture {
                 .connections()
                 .connected(
                         receiver.client,
-                        new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0),
+                        new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "unknown", Map.of(), 0),
                         receiver);
         return receiver;
     }

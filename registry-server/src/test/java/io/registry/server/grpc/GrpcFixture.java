@@ -17,6 +17,7 @@ import io.registry.server.core.command.Readiness;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.net.Sockets;
+import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -44,7 +45,7 @@ final class GrpcFixture {
     private final InboundBudget inbound;
     private int ports = 1_000;
 
-    GrpcFixture(GrpcConfig.Limits limits) {
+    GrpcFixture(GrpcConfig.Limits limits, String... trustedProxies) {
         GrpcConfig config = new GrpcConfig(
                 "127.0.0.1",
                 0,
@@ -57,6 +58,7 @@ final class GrpcFixture {
         Pushes pushes = new Pushes("127.0.0.1", "node", 1);
         manager = new ConnectionManager(
                 limits,
+                IpNetworks.of(List.of(trustedProxies)),
                 new OutboundBudget(1 << 20),
                 core.operators.connections(),
                 counters,

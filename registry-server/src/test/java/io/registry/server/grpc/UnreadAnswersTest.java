@@ -20,6 +20,7 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.net.ip.IpNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,6 +58,7 @@ class UnreadAnswersTest {
                         defaults.limits(),
                         new GrpcConfig.Unfinished(32 << 20, 64 << 20, 8 << 20),
                         defaults.idle()),
+                IpNetworks.of(List.of()),
                 null,
                 readiness,
                 core.operators.connections(),

@@ -8,6 +8,7 @@ import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
 import io.registry.server.core.service.ServiceAnswer;
+import io.registry.server.net.ip.CallerAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -76,7 +77,7 @@ final class Link implements Pusher {
     }
 
     ConnectionDetails details() {
-        return new ConnectionDetails("10.0.0.1", 1, "10.0.0.1", "model", client.name(), Map.of(), 0);
+        return new ConnectionDetails(CallerAddress.direct("10.0.0.1"), 1, "model", client.name(), Map.of(), 0);
     }
 
     boolean isReachable() {

@@ -205,8 +205,8 @@ final class LoaderRoutes {
             PageBody.checkRoom(body, PageBody.BYTES_MAX, "one client by its clientId");
             MetaInfo info = new MetaInfo(
                     "GRPC",
-                    details.clientIp(),
-                    details.remoteIp(),
+                    details.address().declared(),
+                    details.address().proven(),
                     details.remotePort(),
                     details.version(),
                     client.value(),

@@ -80,7 +80,7 @@ final class LoginRoutes {
         if (byToken != null) {
             return loginWithApiToken(byToken);
         }
-        Account account = logins.account(user, password, call.remoteAddress());
+        Account account = logins.account(user, password, call.address().proven());
         if (account == null) {
             return Response.text(403, Logins.WRONG_LOGIN);
         }

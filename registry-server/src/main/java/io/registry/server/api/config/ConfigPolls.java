@@ -114,7 +114,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         volatile boolean undecided;
 
         Poll(HttpCall call) {
-            address = call.remoteAddress();
+            address = call.address().apparent();
             application = UntrustedText.sanitize(Objects.requireNonNullElse(call.header(APPLICATION), ""));
             claims = HttpClaims.of(call, "");
         }

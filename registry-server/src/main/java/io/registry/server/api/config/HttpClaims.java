@@ -1,6 +1,5 @@
 package io.registry.server.api.config;
 
-import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.GrayClient;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
@@ -28,10 +27,6 @@ final class HttpClaims {
 
     /** Like the address that a gRPC client declares, this one needs no trusted proxy. {@code tag} is the parameter, or blank. */
     static GrayClient of(HttpCall call, String tag) {
-        String forwarded = call.header(FORWARDED_FOR);
-        String declared = forwarded == null ? call.header(REAL_IP) : forwarded.split(",", 2)[0].strip();
-        String address =
-                declared == null || declared.isEmpty() ? call.remoteAddress() : UntrustedText.sanitize(declared);
-        return new GrayClient(address, Map.of(), "").asking(tag, call.header(TAG));
+        return new GrayClient(call.address().claimed(), Map.of(), "").asking(tag, call.header(TAG));
     }
 }

@@ -78,7 +78,7 @@ final class InstanceListApi {
                     service,
                     Selection.of(selection.clusters(), selection.viewer()),
                     new HttpSubscriptions.Endpoint(
-                            call.remoteAddress(),
+                            call.address().proven(),
                             udpPort,
                             agent.substring(0, Math.min(AGENT_MAX, agent.length())),
                             call.params().get(APP))));

@@ -18,6 +18,10 @@ final class SelectionParams {
                     "zone", "The caller's zone, if not that of its address. With *, no traffic rule changes the list.")
             .where(zone -> zone.length() <= ZONE_MAX, "at most " + ZONE_MAX + " characters");
 
+    private static final Param.Given<String> CLIENT_IP = Param.text(
+                    "clientIP", "The caller's address, for its zone behind a trusted proxy that reports none.")
+            .orElse("");
+
     private final Param.Given<String> clusters;
 
     /** The name of the clusters' parameter differs between versions. */
@@ -27,14 +31,15 @@ final class SelectionParams {
     }
 
     Input[] inputs() {
-        return new Input[] {clusters, InstanceParams.HEALTHY_ONLY, ZONE};
+        return new Input[] {clusters, InstanceParams.HEALTHY_ONLY, ZONE, CLIENT_IP};
     }
 
     Selection of(HttpCall call) {
         Params params = call.params();
+        String address = call.address().declaring(params.get(CLIENT_IP)).apparent();
         return new Selection(
                 params.get(clusters),
                 params.get(InstanceParams.HEALTHY_ONLY),
-                Viewer.of(params.get(ZONE), call.remoteAddress(), ConnectionDetails.isOwnClient(call.agent())));
+                Viewer.of(params.get(ZONE), address, ConnectionDetails.isOwnClient(call.agent())));
     }
 }

@@ -1,22 +1,20 @@
 package io.registry.server.core.client;
 
+import io.registry.server.net.ip.CallerAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * Describes a client connection.
  *
- * @param remoteIp the socket's remote address
- * @param clientIp the address that the client reports; untrusted, and may be a host name or empty
  * @param version the client's name and version, such as {@code Nacos-Java-Client:v2.5.1}
  * @param appName the application's name, or {@code unknown}
  * @param labels in the order sent
  * @param connectedMillis the registration time in epoch milliseconds
  */
 public record ConnectionDetails(
-        String remoteIp,
+        CallerAddress address,
         int remotePort,
-        String clientIp,
         String version,
         String appName,
         Map<String, String> labels,

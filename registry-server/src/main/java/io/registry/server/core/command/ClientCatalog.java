@@ -44,7 +44,7 @@ public final class ClientCatalog {
             String id, boolean ephemeral, @Nullable ConnectionDetails connection) {
 
         public String ip() {
-            return connection != null ? connection.remoteIp() : id.substring(0, id.lastIndexOf(':'));
+            return connection != null ? connection.address().apparent() : id.substring(0, id.lastIndexOf(':'));
         }
 
         public int port() {

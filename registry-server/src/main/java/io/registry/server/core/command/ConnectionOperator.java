@@ -20,6 +20,7 @@ import io.registry.server.core.push.FuzzyPattern;
 import io.registry.server.core.push.FuzzyWatch;
 import io.registry.server.core.push.PushService;
 import io.registry.server.core.push.Pusher;
+import io.registry.server.core.replication.OrphanPolicy;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
@@ -104,6 +105,12 @@ public final class ConnectionOperator {
      */
     public void timedOut(ClientId client) {
         gone(client, () -> !distro.mayForget());
+    }
+
+    /** Like {@link #gone}, for a connection that a proxy may have cut. Its instances stay while the client reconnects. */
+    public void interrupted(ClientId client) {
+        gone(client, () -> !ephemeral.data(client).publications().isEmpty());
+        loop.post(() -> distro.shortenGracePeriod(client, OrphanPolicy.RECONNECT_GRACE));
     }
 
     private void gone(ClientId client, BooleanSupplier stays) {

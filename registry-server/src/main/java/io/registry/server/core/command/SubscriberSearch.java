@@ -108,7 +108,7 @@ public final class SubscriberSearch {
                                 true,
                                 service,
                                 clusters,
-                                details.remoteIp(),
+                                details.address().apparent(),
                                 details.remotePort(),
                                 details.version(),
                                 details.appName())))));

@@ -164,7 +164,7 @@ public final class SubscriberWait implements DistroListener<ServiceKey, ClientDa
         ConnectionDetails details = clients.details(client);
         return details == null
                 ? client.value()
-                : details.remoteIp() + ":" + details.remotePort() + " " + details.appName();
+                : details.address().apparent() + ":" + details.remotePort() + " " + details.appName();
     }
 
     private static <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to) {

@@ -265,7 +265,7 @@ public final class HistoryOperator {
     Stamp stamp(Origin origin, String message) {
         return new Stamp(
                 Objects.requireNonNullElse(origin.user(), ""),
-                origin.address(),
+                origin.apparentAddress(),
                 wallMillis.getAsLong(),
                 ids.getAsLong(),
                 limits.history().versions(),

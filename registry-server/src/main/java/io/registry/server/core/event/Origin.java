@@ -4,20 +4,23 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.net.ip.CallerAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The caller of a request, for the audit log. It never affects a decision.
  *
- * @param address the remote IP address; empty if unknown
+ * @param address the proven IP address; empty if unknown
  * @param user the authenticated user, or the name given in a denied request; null if there is none
  * @param via the member that received the request; null for this one
+ * @param apparentAddress see {@link CallerAddress#apparent}; for the history, and not sent to other members
  */
 public record Origin(
         Protocol protocol,
         String address,
         @Nullable String user,
-        @Nullable NodeId via) {
+        @Nullable NodeId via,
+        String apparentAddress) {
 
     /** A user's name has no blank, so none reads like a token. */
     private static final String TOKEN = " (token ";
@@ -27,6 +30,10 @@ public record Origin(
     /** Truncates a name that is longer than any caller's. */
     public Origin {
         user = user == null ? null : UntrustedText.truncate(user, user.contains(TOKEN) ? USER_MAX : Account.NAME_MAX);
+    }
+
+    public Origin(Protocol protocol, String address, @Nullable String user, @Nullable NodeId via) {
+        this(protocol, address, user, via, address);
     }
 
     /** Names a user who acts through an API token. */
@@ -74,13 +81,23 @@ public record Origin(
         return new Origin(protocol, address, null, null);
     }
 
+    /** Returns an anonymous caller of this member, which may be behind a proxy. */
+    public static Origin of(Protocol protocol, CallerAddress address) {
+        return new Origin(protocol, address.proven(), null, null, address.apparent());
+    }
+
+    /** Returns a copy without what the caller has declared. */
+    public Origin proven() {
+        return new Origin(protocol, address, user, via);
+    }
+
     /** Returns a copy with the given user; null for anonymous. */
     public Origin as(@Nullable String name) {
-        return new Origin(protocol, address, name, via);
+        return new Origin(protocol, address, name, via, apparentAddress);
     }
 
     /** Returns a copy that names the forwarding member, unless one is named already. */
     public Origin through(NodeId node) {
-        return via == null ? new Origin(protocol, address, user, node) : this;
+        return via == null ? new Origin(protocol, address, user, node, apparentAddress) : this;
     }
 }

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 public final class OrphanPolicy implements DistroListener<ServiceKey, ClientData> {
 
     /**
-     * An orphan's grace period after its successor disconnects. A client may reconnect twice in a row, and registers
+     * The grace period of a client that is probably reconnecting, perhaps for the second time in a row. It registers
      * again only in its next redo cycle, every 3 s in nacos-client. This allows three cycles and a second.
      */
-    private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
+    public static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
 
     /** An instance and a mirror's copy at its address have different providers, and neither succeeds the other. */
     private record Registration(InstanceKey key, boolean copy) {

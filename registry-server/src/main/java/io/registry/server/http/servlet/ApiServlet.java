@@ -441,8 +441,9 @@ public final class ApiServlet extends HttpServlet {
         }
 
         HttpCall call(Route route, byte[] body) {
-            HttpCall call =
-                    new HttpCall(method(), path, params(body), request::getHeader, request.getRemoteAddr()).on(route);
+            HttpCall call = new HttpCall(
+                            method(), path, params(body), request::getHeader, ForwardedFor.addressOf(request))
+                    .on(route);
             byte[] content = hasForm ? file : body;
             // A long poll keeps its exchange until it ends.
             file = NO_BODY;

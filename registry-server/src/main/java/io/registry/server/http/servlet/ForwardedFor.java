@@ -1,17 +1,16 @@
 package io.registry.server.http.servlet;
 
+import io.registry.server.net.ip.CallerAddress;
 import io.registry.server.net.ip.IpAddresses;
 import io.registry.server.net.ip.IpNetworks;
 import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Collections;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the caller's address from {@code X-Forwarded-For}: the last entry that is not a trusted proxy. The result is
@@ -22,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForwardedFor extends ValveBase {
 
-    /** Some gateways append the caller's port. */
-    private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d{1,5}");
+    private static final String PROXIED = ForwardedFor.class.getName() + ".proxied";
 
     private final IpNetworks proxies;
 
@@ -37,7 +35,9 @@ public final class ForwardedFor extends ValveBase {
         InetAddress peer = IpAddresses.literal(request.getPeerAddr());
         if (peer != null && proxies.contains(peer)) {
             String hops = String.join(",", Collections.list(request.getHeaders("X-Forwarded-For")));
-            request.setRemoteAddr(caller(peer, hops.split(",", -1)).getHostAddress());
+            InetAddress caller = caller(peer, hops.split(",", -1));
+            request.setRemoteAddr(caller.getHostAddress());
+            request.setAttribute(PROXIED, proxies.contains(caller));
         }
         getNext().invoke(request, response);
     }
@@ -45,7 +45,7 @@ public final class ForwardedFor extends ValveBase {
     private InetAddress caller(InetAddress peer, String[] hops) {
         InetAddress caller = peer;
         for (int i = hops.length - 1; i >= 0 && proxies.contains(caller); i--) {
-            InetAddress hop = address(hops[i].strip());
+            InetAddress hop = IpAddresses.literal(IpAddresses.withoutPort(hops[i].strip()));
             if (hop == null) {
                 break;
             }
@@ -54,8 +54,8 @@ public final class ForwardedFor extends ValveBase {
         return caller;
     }
 
-    private static @Nullable InetAddress address(String hop) {
-        Matcher withPort = WITH_PORT.matcher(hop);
-        return IpAddresses.literal(withPort.matches() ? withPort.group(1) : hop);
+    /** Returns what is proven of a request's caller. */
+    static CallerAddress addressOf(ServletRequest request) {
+        return new CallerAddress(request.getRemoteAddr(), "", Boolean.TRUE.equals(request.getAttribute(PROXIED)));
     }
 }

@@ -1,5 +1,6 @@
 package io.registry.server.http.servlet;
 
+import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -22,11 +23,30 @@ final class PortSocket extends NioEndpoint.NioSocketWrapper implements Reader {
     private final SocketChannel channel;
 
     private final BlockedWrites blocked;
+    private final ProxyHeaders proxyHeaders;
+    private boolean begun;
 
-    PortSocket(SocketChannel channel, NioChannel buffered, NioEndpoint endpoint, BlockedWrites blocked) {
+    PortSocket(
+            SocketChannel channel,
+            NioChannel buffered,
+            NioEndpoint endpoint,
+            BlockedWrites blocked,
+            ProxyHeaders proxyHeaders) {
         super(buffered, endpoint);
         this.channel = channel;
         this.blocked = blocked;
+        this.proxyHeaders = proxyHeaders;
+    }
+
+    @Override
+    public int read(boolean block, ByteBuffer to) throws IOException {
+        int start = to.position();
+        int count = super.read(block, to);
+        if (!begun && count > 0) {
+            begun = true;
+            proxyHeaders.inspect(to.slice(start, count), channel.getLocalAddress(), channel.getRemoteAddress());
+        }
+        return count;
     }
 
     @Override

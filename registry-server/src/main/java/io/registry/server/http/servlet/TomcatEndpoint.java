@@ -2,6 +2,7 @@ package io.registry.server.http.servlet;
 
 import io.registry.server.http.servlet.HttpConnections.Connection;
 import io.registry.server.http.servlet.HttpConnections.Phase;
+import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -69,6 +70,7 @@ final class TomcatEndpoint extends NioEndpoint {
     /** The reserve threads that slow paths may hold, so that the others stay free for probes and members. */
     private final Semaphore slowRequests = new Semaphore(4);
 
+    private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private volatile @Nullable HttpCapacity capacity;
     private volatile @Nullable BlockedWrites blockedWrites;
     private @Nullable Future<?> deadlines;
@@ -110,7 +112,8 @@ final class TomcatEndpoint extends NioEndpoint {
             LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
         }
         NioChannel buffered = bufferedChannel();
-        PortSocket socket = new PortSocket(channel, buffered, this, Objects.requireNonNull(blockedWrites));
+        PortSocket socket =
+                new PortSocket(channel, buffered, this, Objects.requireNonNull(blockedWrites), proxyHeaders);
         socket.setKeepAliveLeft(getMaxKeepAliveRequests());
         socket.setReadTimeout(getConnectionTimeout());
         socket.setWriteTimeout(getConnectionTimeout());

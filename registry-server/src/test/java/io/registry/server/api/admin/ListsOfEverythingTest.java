@@ -44,6 +44,7 @@ import io.registry.server.http.Params;
 import io.registry.server.http.Response;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
+import io.registry.server.net.ip.CallerAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -225,7 +226,8 @@ class ListsOfEverythingTest {
         for (int i = 0; i < 32; i++) {
             labels.put("\u540d".repeat(250) + i, "\u540d".repeat(250));
         }
-        ConnectionDetails details = new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "app", labels, 0);
+        ConnectionDetails details =
+                new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "app", labels, 0);
         CoreFixture.Receiver receiver = node.connect("first");
         assertThat(text(get("/v2/core/loader/current", ""))).contains("\"connectionId\":\"first\"");
         for (int i = 0; i < 400; i++) {

@@ -21,6 +21,7 @@ import io.registry.server.core.member.TestMembers;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.Selection;
+import io.registry.server.net.ip.CallerAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,9 @@ class SubscriberListTest {
         core.operators
                 .connections()
                 .connected(
-                        id, new ConnectionDetails(ip, port, ip, "sdk", app, Map.of(), 0), core.connect("of " + client));
+                        id,
+                        new ConnectionDetails(CallerAddress.direct(ip), port, "sdk", app, Map.of(), 0),
+                        core.connect("of " + client));
         core.operators.connections().subscribe(id, service, Selection.of(clusters));
     }
 

@@ -15,6 +15,7 @@ import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.PeerCallException;
 import io.registry.server.core.member.PeerCalls;
 import io.registry.server.core.member.TestMembers;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -262,7 +263,8 @@ class RebalancerTest {
             ClientId client = new ClientId("c" + lastClient++);
             clients.connected(
                     client,
-                    new ConnectionDetails("10.1.1.1", 1, "10.1.1.1", "test", "app", Map.of(), time.wallMillis()));
+                    new ConnectionDetails(
+                            CallerAddress.direct("10.1.1.1"), 1, "test", "app", Map.of(), time.wallMillis()));
         }
 
         @Override

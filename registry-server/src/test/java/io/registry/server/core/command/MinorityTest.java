@@ -11,6 +11,7 @@ import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.member.PeerCommand;
 import io.registry.server.core.push.Push;
 import io.registry.server.core.push.Pusher;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,9 @@ class MinorityTest {
         ConnectionOperator connections = node.core.operators().connections();
         ClientId client = new ClientId("c1");
         connections.connected(
-                client, new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0), new Deaf());
+                client,
+                new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "unknown", Map.of(), 0),
+                new Deaf());
         var unused = connections.register(CoreFixture.CALLER, client, ORDERS, CoreFixture.instance("10.0.0.2", 8080));
         trio.cutOff.add(node.id);
         trio.time.advance(Duration.ofSeconds(20));

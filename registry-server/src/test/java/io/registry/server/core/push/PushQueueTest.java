@@ -26,6 +26,7 @@ import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.Selector;
 import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.service.Selection;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -566,7 +567,9 @@ class PushQueueTest {
         Follower follower = new Follower(service);
         ClientId client = follower.client;
         connections.connected(
-                client, new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0), follower);
+                client,
+                new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "unknown", Map.of(), 0),
+                follower);
         connections.subscribe(client, service, Selection.ALL);
         return follower;
     }

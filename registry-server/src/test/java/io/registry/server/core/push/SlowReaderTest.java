@@ -8,6 +8,7 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.service.Selection;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -64,7 +65,9 @@ class SlowReaderTest {
         int services = 3_000;
         ConnectionOperator connections = core.operators.connections();
         connections.connected(
-                client, new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0), gateway);
+                client,
+                new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "unknown", Map.of(), 0),
+                gateway);
         for (int i = 0; i < services; i++) {
             connections.subscribe(client, service("s" + i), Selection.ALL);
         }

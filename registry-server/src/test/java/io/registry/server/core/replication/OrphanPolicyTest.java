@@ -15,6 +15,7 @@ import io.registry.server.core.Trio;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.HeartbeatIds;
+import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,7 +198,7 @@ class OrphanPolicyTest {
                 .connections()
                 .connected(
                         client,
-                        new ConnectionDetails("127.0.0.1", 1, "127.0.0.1", "test", "unknown", Map.of(), 0),
+                        new ConnectionDetails(CallerAddress.direct("127.0.0.1"), 1, "test", "unknown", Map.of(), 0),
                         new CoreFixture().connect("pusher"));
     }
 
