@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Holds what the jar tells native images against what a run of the client looks up by name. That an image built with it
  * works is not shown here: that takes a GraalVM.
  */
+@Tag("slow")
 class NativeImageMetadataTest {
 
     private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "s");

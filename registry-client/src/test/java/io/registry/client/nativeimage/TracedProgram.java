@@ -13,6 +13,12 @@ import java.util.concurrent.TimeUnit;
 /** An application that uses all of the client once, with each transport. */
 final class TracedProgram {
 
+    /**
+     * The first call loads gRPC and Netty, whose 1,500 lookups each wait for the debugger several times. On a busy machine
+     * that takes a minute, which says nothing about the client.
+     */
+    private static final Duration FIRST_CALL_MAX = Duration.ofMinutes(5);
+
     private TracedProgram() {}
 
     /**
@@ -29,7 +35,7 @@ final class TracedProgram {
                     .transport(transport)
                     .credentials("me", "secret")
                     .loadCacheAtStart(true)
-                    .requestTimeout(Duration.ofSeconds(60))
+                    .requestTimeout(FIRST_CALL_MAX)
                     .cacheDirectory(Path.of(arguments[2]))
                     .build()) {
                 naming.registerInstance("mine", "10.0.0.1", 80);
