@@ -1,6 +1,7 @@
 package io.registry.client;
 
 import io.registry.api.check.Names;
+import io.registry.api.error.RegistryException;
 import io.registry.api.text.HiddenName;
 import io.registry.api.text.Hosts;
 import io.registry.api.text.SavedText;
@@ -67,8 +68,10 @@ public final class ClientProperties {
                     (client, entry) -> client.grpcPortOffset(entry.integer())),
             // No synonyms, since they add up.
             new Property(List.of("registry.labels"), ClientProperties::labels),
-            new Property(List.of(NACOS_LABELS), ClientProperties::labels),
-            new Property(List.of(NACOS_GRAY_LABEL), (client, entry) -> client.label(entry.name, entry.value)),
+            new Property(List.of(NACOS_LABELS), ClientProperties::nacosLabels),
+            new Property(
+                    List.of(NACOS_GRAY_LABEL),
+                    (client, entry) -> unlessMalformed(entry, () -> client.label(entry.name, entry.value))),
             new Property(List.of("registry.zone"), (client, entry) -> client.zone(entry.value)),
             new Property(List.of("registry.transport"), (client, entry) -> client.transport(entry.transport())),
             new Property(
@@ -248,6 +251,21 @@ public final class ClientProperties {
 
     private static void labels(RegistryClient client, Entry entry) {
         Labels.parse(entry.name, entry.value).forEach(client::label);
+    }
+
+    private static void nacosLabels(RegistryClient client, Entry entry) {
+        for (String pair : entry.value.split(",", -1)) {
+            unlessMalformed(entry, () -> labels(client, new Entry(entry.name, pair)));
+        }
+    }
+
+    /** The labels of nacos-client may be left over, or meant for another client in the process, so they fail no start. */
+    private static void unlessMalformed(Entry entry, Runnable labelling) {
+        try {
+            labelling.run();
+        } catch (RegistryException e) {
+            log.warn("ignoring a label of {}: {}", entry.name, e.getMessage());
+        }
     }
 
     /** Rejects trustAll, which would accept any server's certificate. */

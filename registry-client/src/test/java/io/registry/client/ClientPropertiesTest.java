@@ -153,18 +153,29 @@ class ClientPropertiesTest {
             delimiter = '|',
             value = {
                 "registry.labels | canary | registry.labels: canary (expected: name=value",
-                "nacos.app.conn.labels | a=1,a=2 | each name once",
+                "registry.labels | a=1,a=2 | each name once",
                 "registry.labels | a=b=c | label a: b=c (expected: 1 to 128 letters",
                 "registry.labels | a b=c | label: a b (expected: 1 to 128 letters",
                 "registry.labels | =c | label:  (expected: 1 to 128 letters",
                 "registry.labels | ClientIp=127.0.0.2 | none of [AppName, ClientIp",
-                "nacos.config.gray.label | a,b | label nacos.config.gray.label: a,b",
                 "registry.zone | east/1 | label zone: east/1"
             })
     void aMalformedLabelIsRejected(String name, String value, String message) {
         assertThatThrownBy(() -> read("serverAddr", "h", name, value))
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void aMalformedLabelOfNacosClientIsSkipped() {
+        Properties process =
+                properties("nacos.app.conn.labels", "canary,a b=c,team=shop", "nacos.config.gray.label", "a,b");
+
+        assertThat(ClientProperties.read(properties("serverAddr", "h"), process)
+                        .options()
+                        .labels()
+                        .values())
+                .isEqualTo(Map.of("team", "shop"));
     }
 
     @Test
