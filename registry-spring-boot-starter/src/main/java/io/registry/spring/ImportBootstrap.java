@@ -43,6 +43,7 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
     private static final class Slot {
         private volatile @Nullable Imports imports;
         private volatile boolean skipped;
+        private volatile boolean ofCloudBootstrap;
         /** Null if the imports are not followed. */
         private volatile @Nullable ApplicationFiles files;
     }
@@ -60,13 +61,15 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
         PREPARING.remove();
         Binder settings = context.getBinder();
         boolean skipped = Boolean.getBoolean(AOT_PROCESSING)
-                || (prepared != null && isCloudBootstrap(prepared, context.getParent()));
+                || (prepared != null && isLeftToMainApplication(prepared, context.getParent()));
         if (prepared != null && !skipped) {
             ApplicationFiles files = new ApplicationFiles(
                     prepared.getEnvironment(), resources, bootstrap(ConfigDataLocationResolverContext.class, context));
             settings = files.preview(prepared.getSpringApplication().getAdditionalProfiles())
                     .orElse(settings);
             slot.files = files;
+            slot.ofCloudBootstrap =
+                    prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP);
         }
         imports = new Imports(
                 skipped ? Optional.empty() : ClientSettings.bind(settings),
@@ -82,8 +85,8 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
         return slot(ConfigDataLoaderContext.class, context).skipped;
     }
 
-    /** Spring Cloud runs that application anew for each refresh, so nothing could be held back or kept there. */
-    private static boolean isCloudBootstrap(
+    /** Whether Spring Cloud's bootstrap application has met an import that the main application loads too. */
+    private static boolean isLeftToMainApplication(
             ApplicationEnvironmentPreparedEvent prepared, @Nullable ConfigDataResource importer) {
         if (!prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP)) {
             return false;
@@ -98,13 +101,9 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
                         own.bind("spring.config." + key, String[].class).orElse(new String[0])))
                 .anyMatch(location -> !location.endsWith("/"));
         String name = prepared.getEnvironment().getProperty("spring.config.name", CLOUD_BOOTSTRAP);
-        if (!shared
-                || (importer instanceof StandardConfigDataResource file
-                        && String.valueOf(file.getResource().getFilename()).startsWith(name))) {
-            throw new IllegalStateException("spring.config.import: a registry: location in Spring Cloud's bootstrap"
-                    + " file (expected: in application.properties or application.yaml)");
-        }
-        return true;
+        return shared
+                && !(importer instanceof StandardConfigDataResource file
+                        && String.valueOf(file.getResource().getFilename()).startsWith(name));
     }
 
     /** After Spring Cloud's bootstrap application has run, and just before Spring Boot loads the files. */
@@ -134,7 +133,13 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
     private static void attach(Slot slot, ConfigurableApplicationContext context) {
         Imports imports = slot.imports;
         ApplicationFiles files = slot.files;
-        if (imports != null && files != null) {
+        if (imports == null || files == null) {
+            return;
+        }
+        if (slot.ofCloudBootstrap) {
+            // Spring Cloud runs that application anew for each refresh, so nothing could be held back or kept there.
+            imports.endUnfollowed();
+        } else {
             ImportRefresh.attach(imports, files, context);
         }
     }

@@ -185,6 +185,16 @@ final class Imports implements AutoCloseable {
         }
     }
 
+    /** Ends the imports of Spring Cloud's bootstrap file, once they are read. */
+    void endUnfollowed() {
+        log();
+        log.warn(
+                "changes of {} arrive only with /actuator/refresh, since Spring Cloud's bootstrap file imports them"
+                        + " (expected: spring.config.import in application.properties or application.yaml)",
+                entries.keySet());
+        close();
+    }
+
     /** Fails if the final settings ask for another connection than the one that the entries came over. */
     void checkSettings(Environment environment) {
         Optional<ClientSettings> client = ClientSettings.bind(Binder.get(environment));

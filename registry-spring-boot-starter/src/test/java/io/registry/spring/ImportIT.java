@@ -334,12 +334,16 @@ class ImportIT extends WithImports {
     }
 
     @Test
-    void anImportInTheBootstrapFileFailsWithAdvice() throws IOException {
+    void anImportInTheBootstrapFileIsReadAtTheStartAndOnRefresh() throws IOException {
+        publish("a.yaml", "shop.limit: 1");
         Path file = Files.writeString(directory.resolve("bootstrap.yaml"), "spring.config.import: registry:a.yaml");
 
-        assertThatThrownBy(() -> start(
-                        "", "spring.cloud.bootstrap.enabled=true", "spring.cloud.bootstrap.location=file:" + file))
-                .hasMessageContainingAll("bootstrap file", "expected: in application.properties");
+        App app = start("", "spring.cloud.bootstrap.enabled=true", "spring.cloud.bootstrap.location=file:" + file);
+        assertThat(app.shop().limit).isEqualTo(1);
+
+        publish("a.yaml", "shop.limit: 2");
+        app.context().getBean(ContextRefresher.class).refresh();
+        assertThat(app.shop().limit).isEqualTo(2);
     }
 
     @Test
