@@ -76,7 +76,8 @@ final class NacosAccess {
         } else if (!noLogin && !nacos.used().contains(SYSTEM_TYPE)) {
             throw nacos.refusal(
                     SYSTEM_TYPE,
-                    "nacos, ldap with nacos.core.auth.ldap.url, or oidc with nacos.plugin.auth.oidc.issuer-uri");
+                    "nacos, ldap with nacos.core.auth.ldap.url, basedc and any userDn with its password,"
+                            + " or oidc with nacos.plugin.auth.oidc.issuer-uri and client-id");
         }
         if (demand.isPresent()) {
             nacos.set(AccessSettings.MODE, REQUIRED, demand.get());

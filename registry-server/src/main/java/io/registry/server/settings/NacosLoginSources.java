@@ -84,6 +84,12 @@ final class NacosLoginSources {
 
     /** Returns whether LDAP is on. */
     private boolean ldap() {
+        if (!nacos.isOurs(LDAP + "url") && ofLdap("url", "url").isPresent() && !isLdapComplete()) {
+            nacos.warn(
+                    "not used: the LDAP settings of Nacos, which are incomplete (expected: nacos.core.auth.ldap.basedc,"
+                            + " and userDn together with password)");
+            return false;
+        }
         ofLdap("url", "url").ifPresent(into(LDAP + "url"));
         if (nacos.value(LDAP + "url").isEmpty()) {
             return false;
@@ -96,10 +102,25 @@ final class NacosLoginSources {
         return true;
     }
 
+    private boolean isLdapComplete() {
+        return isGiven(LDAP + "base", ofLdap("base-dn", "basedc"))
+                && isGiven(LDAP + "bind-dn", ofLdap("user-dn", "userDn"))
+                        == isGiven(LDAP + "bind-password", ofLdap("password", "password"));
+    }
+
+    private boolean isGiven(String setting, Optional<Translation.Value> ofNacos) {
+        return nacos.isOurs(setting) ? !nacos.value(setting).isEmpty() : ofNacos.isPresent();
+    }
+
     /** Returns whether OIDC is on. Nacos's defaults apply only with its issuer. */
     private boolean oidc() {
         if (nacos.isOurs(OIDC + "issuer") || ofOidc("issuer-uri").isEmpty()) {
             return !nacos.value(OIDC + "issuer").isEmpty();
+        }
+        if (!isGiven(OIDC + "client-id", ofOidc("client-id")) && !nacos.isOurs(OIDC + "audience")) {
+            nacos.warn(
+                    "not used: the OIDC settings of Nacos, which are incomplete (expected: nacos.plugin.auth.oidc.client-id)");
+            return false;
         }
         ofOidc("issuer-uri").ifPresent(into(OIDC + "issuer"));
         List.of("client-id", "client-secret", "scope", "username-claim")

@@ -428,6 +428,25 @@ class NacosVariablesTest {
         assertThat(start.properties().access().config().operators()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ldap, nacos.core.auth.ldap.url=ldaps://a",
+        "ldap, nacos.core.auth.ldap.url=ldaps://a nacos.core.auth.ldap.basedc=dc=shop nacos.core.auth.ldap.userDn=cn=admin",
+        "oidc, nacos.plugin.auth.oidc.issuer-uri=https://a"
+    })
+    void anIncompleteLoginSourceInNacosFileIsAWarning(String type, String lines) {
+        write(
+                "/home/nacos/conf/application.properties",
+                "nacos.core.auth.system.type=" + type + "\n" + lines.replace(' ', '\n'));
+
+        Start start = start(KEYS);
+
+        assertThat(start.properties().access().sources())
+                .extracting("ldap", "oidc")
+                .containsOnlyNulls();
+        assertThat(start.warnings()).anyMatch(line -> line.contains("settings of Nacos, which are incomplete"));
+    }
+
     @Test
     void ldapIsReadFromNacosFileOptionsAndVariables() {
         write("/home/nacos/conf/application.properties", """
