@@ -660,9 +660,9 @@ class TransferTest {
                 "/roles",
                 page.replace("%s", "\"role\":\"ROLE_ADMIN\"")))) {
             String line = "import --only=users --from=" + nacos.address() + " --server=" + here.address();
-            new TransferRun(line, "").ends(0);
+            assertThat(new TransferRun(line, "").ends(0)).contains("making ldap/mei an administrator");
 
-            assertThat(new TransferRun(line, "").ends(0)).doesNotContain("created: ");
+            assertThat(new TransferRun(line, "").ends(0)).doesNotContain("created: ", "making ");
             assertThat(here.call(Call.get("v3/auth/account").with("username", "ldap/mei"))
                             .toString())
                     .contains("\"source\":\"ldap\",\"administrator\":true");
@@ -704,6 +704,46 @@ class TransferTest {
 
         assertThat(there.text(namespace, "deleted")).isEmpty();
         assertThat(exporting(namespace, "--recreate").ends(0)).contains("created: entry " + namespace + "/G/deleted");
+    }
+
+    @Test
+    void anExportWithOnlyOverwriteRevivesAnEntryButNoGrayRelease() {
+        String namespace = there.newNamespace();
+        List.of("deleted", "stopped").forEach(name -> there.publish(namespace, name, "first"));
+        there.publishBeta(namespace, "stopped", "10.0.0.1", "beta");
+        importing(namespace, "").ends(0);
+        there.call(there.entry("DELETE", namespace, "deleted"));
+        there.stopBeta(namespace, "stopped");
+
+        assertThat(exporting(namespace, "--overwrite").ends(1))
+                .contains(
+                        "created: entry " + namespace + "/G/deleted",
+                        "stopped beta: deleted at the target; --recreate");
+        assertThat(there.text(namespace, "deleted")).isEqualTo("first");
+    }
+
+    @Test
+    void anyExportFillsAnEmptiedTarget() {
+        String namespace = here.newNamespace();
+        here.publish(namespace, "a", "text");
+        try (TestServer emptied = TestServer.start()) {
+            Side target = Side.of(emptied);
+            String line =
+                    "export --to=" + target.address() + " --server=" + here.address() + " --namespaces=" + namespace;
+            new TransferRun(line, target.password()).ends(0);
+            for (String options : List.of("", " --overwrite", " --overwrite --keep-newer")) {
+                target.call(target.entry("DELETE", namespace, "a"));
+                target.call(Call.of("DELETE", "v3/admin/core/namespace").with("namespaceId", namespace));
+
+                assertThat(new TransferRun(line + options, target.password()).ends(0))
+                        .contains("created: namespace " + namespace);
+                assertThat(target.text(namespace, "a")).isEqualTo("text");
+            }
+
+            target.call(target.entry("DELETE", namespace, "a"));
+            target.publish("public", "other", "text");
+            assertThat(new TransferRun(line, target.password()).ends(1)).contains("/a: deleted at the target");
+        }
     }
 
     @Test

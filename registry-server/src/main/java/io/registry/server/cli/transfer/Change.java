@@ -40,14 +40,16 @@ enum Change {
     /** {@code targetIsNewer} is by the clocks of both sides, which decide only where the mark cannot. */
     boolean isCopied(Item item, Options options, boolean targetIsNewer) {
         boolean entry = item.kind() == Item.Kind.ENTRY || item.kind() == Item.Kind.RELEASE;
+        // A gray release that was stopped at the target must not reach clients again.
+        boolean recreates = options.recreate() || options.replacesTarget() && item.kind() != Item.Kind.RELEASE;
         return switch (this) {
             case NEW -> true;
             // An import replaces its own copy, but an export replaces an original.
             case AT_SOURCE -> options.imports() || options.follow() || options.overwrite();
             case AT_TARGET -> options.overwrite() && !(entry && (options.follow() || options.keepNewer()));
             case ON_BOTH_SIDES, UNKNOWN -> options.overwrite() && !(options.keepNewer() && targetIsNewer);
-            case DELETED_AT_TARGET -> options.recreate();
-            case DELETED_AT_TARGET_AND_CHANGED -> options.recreate() || entry && options.overwrite();
+            case DELETED_AT_TARGET -> recreates;
+            case DELETED_AT_TARGET_AND_CHANGED -> recreates || entry && options.overwrite();
             case NONE, DELETED_AT_SOURCE, DELETED_AT_SOURCE_AND_EDITED, ONLY_AT_TARGET -> false;
         };
     }

@@ -32,6 +32,7 @@ final class Marks {
     private final Map<String, ImportMark> unsaved = new ConcurrentSkipListMap<>();
     private final Lock saving = new ReentrantLock();
     private volatile boolean loaded;
+    private volatile boolean refilling;
     private volatile String failure = "";
 
     Marks(RemoteServer source, RemoteServer target, Options options) {
@@ -81,9 +82,17 @@ final class Marks {
         return mark.remote().equals(remote) || options.knownAs().contains(mark.remote());
     }
 
+    /** Sets whether what the target lacks counts as lost, and not as deleted. */
+    void refill(boolean lost) {
+        refilling = lost;
+    }
+
     /** The mark of another registry says nothing about this one's changes, but still shows a deletion here. */
     Change change(Item item, Values source, Values target) {
         Change change = Change.of(of(item), source.fingerprint(), target.fingerprint());
+        if (refilling && target.isAbsent() && !source.isAbsent()) {
+            return Change.NEW;
+        }
         return change == Change.NEW && options.imports() && marks.containsKey(item.toString())
                 ? Change.DELETED_AT_TARGET
                 : change;

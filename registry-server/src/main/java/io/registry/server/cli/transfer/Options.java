@@ -23,6 +23,11 @@ public record Options(
         boolean follow,
         Set<String> knownAs) {
 
+    /** Returns whether this is an export that keeps no change of the target, not even a deletion. */
+    boolean replacesTarget() {
+        return !imports && overwrite && !keepNewer && !follow;
+    }
+
     /** Namespaces go with entries and with services. */
     public enum Part {
         ENTRIES,

@@ -181,6 +181,11 @@ final class Pass {
         outcomes.put(item, new Outcome(State.NOT_TAKEN, reason));
     }
 
+    /** Prints a line at once. */
+    void announce(String line) {
+        out.accept(line);
+    }
+
     /** Adds a line to the report that does not affect the exit status. */
     void note(String text) {
         notes.add(text);

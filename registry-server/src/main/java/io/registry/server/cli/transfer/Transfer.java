@@ -2,11 +2,15 @@ package io.registry.server.cli.transfer;
 
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.Catalog;
+import io.registry.server.remote.Catalog.Namespace;
+import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +43,7 @@ public final class Transfer implements AutoCloseable {
     /** Copies, compares and prints the report. Returns whether the target has every item. */
     public boolean run() throws IOException, InterruptedException {
         marks.load();
+        marks.refill(!options.imports() && targetWasEmptied());
         Pass copying;
         try {
             copying = options.dryRun() ? null : walk(true);
@@ -47,9 +52,34 @@ public final class Transfer implements AutoCloseable {
             throw e;
         }
         Pass comparison = walk(false);
+        marks.refill(false);
         marks.notes().forEach(comparison::note);
         boolean withNacos = source.product() != target.product();
         return new Report(copying, comparison, options, withNacos).print(out);
+    }
+
+    /** Returns whether the target had entries in an earlier run, and now has none in any namespace. */
+    private boolean targetWasEmptied() throws InterruptedException {
+        Set<String> ids = new TreeSet<>();
+        marks.items(Item.Kind.ENTRY, "").forEach(item -> ids.add(item.name().split("/", 2)[0]));
+        try {
+            return !ids.isEmpty()
+                    && hasNoEntries(ids)
+                    && hasNoEntries(new Catalog(target)
+                            .namespaces().stream().map(Namespace::id).toList());
+        } catch (RemoteException e) {
+            out.accept("note: cannot tell whether the target has lost its data: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean hasNoEntries(Collection<String> ids) throws RemoteException, InterruptedException {
+        for (String id : ids) {
+            if (!entries.target().list(id).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Pass pass(boolean writes) {

@@ -152,16 +152,20 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
             } else if (foreign.contains(row.getOrDefault("role", ""))) {
                 pass.leave(item, FOREIGN);
             } else {
-                pass.settle(
-                        item,
-                        row,
-                        null,
-                        () -> target.call(Call.of("POST", "v3/auth/role").with(row)));
+                pass.settle(item, row, null, () -> grant(row));
             }
         });
         ours.remove(builtIn);
         theirs.remove(builtIn);
         nameOthers(Item.Kind.ROLE, ours, theirs, Users::role);
+    }
+
+    private void grant(Map<String, String> row) throws RemoteException, InterruptedException {
+        // Before the call, whose response may get lost, and not in the report, which an interrupted run lacks.
+        if (Account.ADMIN_ROLE.equals(row.get("role"))) {
+            pass.announce("making " + row.get("username") + " an administrator, as at the source");
+        }
+        target.call(Call.of("POST", "v3/auth/role").with(row));
     }
 
     private static String role(Map<String, String> row) {
