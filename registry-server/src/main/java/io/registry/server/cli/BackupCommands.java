@@ -14,6 +14,7 @@ import io.registry.server.storage.AtomicFile;
 import io.registry.server.storage.BackupCounts;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.PrivateFiles;
+import io.registry.server.storage.UnusableBackupException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -75,12 +76,25 @@ abstract class BackupCommands implements Subcommand {
             Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
             try (InputStream in = download.body()) {
                 save(terminal, in, download.length(), temporary);
-                BackupFile backup = BackupFile.check(temporary, file.toString());
-                AtomicFile.replace(temporary, file);
-                show(terminal, backup);
+                keep(terminal, temporary);
                 return 0;
             } finally {
                 Files.deleteIfExists(temporary);
+            }
+        }
+
+        /** A download that fits its checksum is whole, even if it has records that only a newer version knows. */
+        private void keep(Terminal terminal, Path download) throws IOException {
+            try {
+                BackupFile backup = BackupFile.check(download, file.toString());
+                AtomicFile.replace(download, file);
+                show(terminal, backup);
+            } catch (UnusableBackupException unread) {
+                String checksum = BackupFile.checksum(download).orElseThrow(() -> unread);
+                AtomicFile.replace(download, file);
+                terminal.print("warning: this version cannot read the backup, so run verify-backup with the server's: "
+                        + unread.getMessage());
+                showChecksum(terminal, checksum);
             }
         }
 
@@ -138,6 +152,7 @@ abstract class BackupCommands implements Subcommand {
             long changes = backup.counts().changes();
             terminal.print("restore: " + changes + " of " + changes + " changes");
             terminal.print("the users and passwords of the backup apply from now on");
+            terminal.print("warning: " + backup.revivalWarning());
             terminal.print("restored: " + file);
             return 0;
         }
@@ -190,7 +205,13 @@ abstract class BackupCommands implements Subcommand {
                 + counts.services() + " services, " + counts.instances() + " instances, " + counts.overrides()
                 + " overrides, " + counts.namespaces() + " namespaces, " + counts.switches() + " switches, "
                 + counts.users() + " users, " + counts.configuration() + " configuration entries"
-                + (counts.versions() == 0 ? "" : ", " + counts.versions() + " versions"));
-        terminal.print("sha-256 " + backup.checksum() + ", whole");
+                + (counts.versions() == 0 ? "" : ", " + counts.versions() + " versions")
+                + (counts.tokens() == 0 ? "" : ", " + counts.tokens() + " API tokens")
+                + (counts.grayReleases() == 0 ? "" : ", " + counts.grayReleases() + " gray releases"));
+        showChecksum(terminal, backup.checksum());
+    }
+
+    private static void showChecksum(Terminal terminal, String checksum) {
+        terminal.print("sha-256 " + checksum + ", whole");
     }
 }

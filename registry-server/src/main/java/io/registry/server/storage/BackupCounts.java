@@ -15,6 +15,8 @@ public record BackupCounts(
         long switches,
         long users,
         long configuration,
+        long tokens,
+        long grayReleases,
         long drains,
         long versions,
         long versionBytes,

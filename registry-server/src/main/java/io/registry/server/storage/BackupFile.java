@@ -36,7 +36,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /**
  * A verified backup file. The format is big-endian: the magic number {@code RGBACKUP}, the version (32 bits), the
@@ -129,7 +131,9 @@ public record BackupFile(
                 throw new UnusableBackupException(name + ": length " + length + " (expected: " + whole
                         + (length < whole ? "; it is cut off)" : " bytes)"));
             }
-            String checksum = checksum(path, name, length);
+            String checksum = checksum(path)
+                    .orElseThrow(() ->
+                            new UnusableBackupException(name + ": damaged (expected: content that fits its checksum)"));
             Counted counted = new Counted();
             BackupFile file = new BackupFile(path, name, source, counted.tally(), stateOffset, stateBytes, checksum);
             file.read(counted);
@@ -139,7 +143,9 @@ public record BackupFile(
         }
     }
 
-    private static String checksum(Path path, String name, long length) throws IOException {
+    /** Returns the SHA-256 with which a backup of any version ends; empty if the content does not fit it. */
+    public static Optional<String> checksum(Path path) throws IOException {
+        long length = Files.size(path);
         MessageDigest digest = Sha256.begin();
         try (InputStream in = Files.newInputStream(path)) {
             byte[] chunk = new byte[CHUNK];
@@ -153,11 +159,17 @@ public record BackupFile(
                 left -= count;
             }
             byte[] sum = digest.digest();
-            if (!MessageDigest.isEqual(sum, in.readNBytes(SUM_BYTES))) {
-                throw new UnusableBackupException(name + ": damaged (expected: content that fits its checksum)");
-            }
-            return HexFormat.of().formatHex(sum);
+            return MessageDigest.isEqual(sum, in.readNBytes(SUM_BYTES))
+                    ? Optional.of(HexFormat.of().formatHex(sum))
+                    : Optional.empty();
         }
+    }
+
+    /** Says what a restore undoes. The new cluster cannot know whether any of it has happened. */
+    public String revivalWarning() {
+        return "what was revoked, deleted, stopped or purged after " + Instant.ofEpochMilli(source.madeMillis())
+                + " is back: check the " + counts.users() + " users, " + counts.tokens() + " API tokens and "
+                + counts.grayReleases() + " gray releases, and repeat later purges";
     }
 
     /** Streams the records of the state. */
@@ -179,6 +191,8 @@ public record BackupFile(
         private long switches;
         private long users;
         private long configuration;
+        private long tokens;
+        private long grayReleases;
         private long drains;
         private long versions;
         private long versionBytes;
@@ -226,6 +240,7 @@ public record BackupFile(
 
         @Override
         public void token(ApiToken token) {
+            tokens++;
             heapBytes += StateBytes.token(token);
             changes.token(token);
         }
@@ -238,6 +253,7 @@ public record BackupFile(
 
         @Override
         public void grayRelease(ConfigKey key, GrayRelease release) {
+            grayReleases++;
             heapBytes += StateBytes.grayRelease(key, release);
             changes.grayRelease(key, release);
         }
@@ -295,6 +311,8 @@ public record BackupFile(
                     switches,
                     users,
                     configuration,
+                    tokens,
+                    grayReleases,
                     drains,
                     versions,
                     versionBytes,

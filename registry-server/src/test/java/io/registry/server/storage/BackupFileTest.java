@@ -245,7 +245,7 @@ class BackupFileTest {
     @Test
     void emptyStateCanBeBackedUp() throws IOException {
         assertThat(check(bytes(PersistentState.EMPTY)).counts())
-                .isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
+                .isEqualTo(new BackupCounts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0));
     }
 
     @Test

@@ -74,6 +74,8 @@ final class BackupRoutes {
             long namespaces,
             long switches,
             long users,
+            long tokens,
+            long grayReleases,
             String checksum) {}
 
     private final PersistentLog log;
@@ -240,6 +242,7 @@ final class BackupRoutes {
             LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
             restore.run(backup);
             LOG.info("restore is complete: changes={}", backup.counts().changes());
+            LOG.warn("restore: {}", backup.revivalWarning());
             return RecordJson.success(summary(backup));
         } catch (UnusableBackupException e) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, String.valueOf(e.getMessage()));
@@ -297,6 +300,8 @@ final class BackupRoutes {
                 counts.namespaces(),
                 counts.switches(),
                 counts.users(),
+                counts.tokens(),
+                counts.grayReleases(),
                 backup.checksum());
     }
 

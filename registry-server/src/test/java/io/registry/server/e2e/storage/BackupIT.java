@@ -65,7 +65,8 @@ class BackupIT {
             assertThat(restored.status).as(restored.output).isZero();
             assertThat(restored.output)
                     .containsPattern("restore: (\\d+) of \\1 changes")
-                    .contains("passwords of the backup apply");
+                    .contains("passwords of the backup apply")
+                    .contains("warning: what was revoked", "0 API tokens and 2 gray releases");
             assertSame(old, fresh);
             fresh.kill();
             fresh.restart();
