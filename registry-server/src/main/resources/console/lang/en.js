@@ -196,6 +196,8 @@ const texts = {
   repairEffect: 'Members fetch the differing records from their owners again. This is always safe.',
   addMember: 'Add member',
   hostAndPort: 'Host and HTTP port',
+  notFinalized:
+    'The upgrade is not finalized, so the way back to the previous version is open. Once all members run the new version and you will keep it, run: registry upgrade finalize',
   addMemberEffect:
     "The server must be running with this cluster's secret and waiting to join. It copies the state and then votes.",
   removeMemberEffect:

@@ -194,6 +194,8 @@ const texts = {
   repairEffect: '各节点从所属节点重新获取有差异的记录。此操作始终安全。',
   addMember: '添加节点',
   hostAndPort: '主机和 HTTP 端口',
+  notFinalized:
+    '升级尚未最终确认，仍可回退到上一版本。所有成员都已运行新版本且确定不再回退后，请执行：registry upgrade finalize',
   addMemberEffect: '该服务器须已使用本集群密钥启动并等待加入。它会先复制数据，再参与投票。',
   removeMemberEffect: '其客户端将迁移到其他节点。剩余 {0} 个节点中须有 {1} 个运行才能持久化写入。',
   memberVersion: '版本',

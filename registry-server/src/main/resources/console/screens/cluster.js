@@ -19,6 +19,7 @@ export function view() {
   return [
     heading(t('cluster'), t('clusterLead')),
     loaded(summary, ({members}) => [
+      members.some(({figures}) => figures?.finalized === false) ? notice('warn', t('notFinalized')) : nothing,
       card(t('members'), memberTable(members), mayManage() ? button([icon('plus'), t('addMember')], add) : nothing),
       members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
     ]),

@@ -186,6 +186,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 context,
                 base.info(),
                 raft.changes(),
+                raft::finalizeUpgrade,
                 state.sampler(),
                 loads,
                 rebalancer,

@@ -19,6 +19,7 @@ import io.registry.server.core.member.Members;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.Reason;
 import io.registry.server.core.persistent.BoundedLog;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.replication.DistroSampler;
@@ -289,6 +290,12 @@ final class ReplicatedState {
             loaded.join();
         } catch (CompletionException e) {
             throw StartupException.because(e.getCause() == null ? e : e.getCause());
+        }
+        if (FeatureLevel.isStored(core.local().store().state()) && raft.featureLevel() < FeatureLevel.SUPPORTED) {
+            LOG.info(
+                    "the way back to the previous version is open until 'registry upgrade finalize': featureLevel={} supported={}",
+                    raft.featureLevel(),
+                    FeatureLevel.SUPPORTED);
         }
         core.replication().awaitReady();
     }

@@ -125,7 +125,14 @@ public final class Commands {
                                 row("create", TokenCommand.Create.class),
                                 row("list", TokenCommand.ListAll.class),
                                 row("revoke", TokenCommand.Revoke.class))),
-                task("Run a cluster", row("members", MembersCommand.class), row("status", StatusCommand.class)),
+                task(
+                        "Run a cluster",
+                        row("members", MembersCommand.class),
+                        row("status", StatusCommand.class),
+                        group(
+                                "upgrade",
+                                "Ends an upgrade, and with it the way back.",
+                                row("finalize", FinalizeCommand.class))),
                 task(
                         "Back up and recover",
                         row("backup", BackupCommands.Backup.class),

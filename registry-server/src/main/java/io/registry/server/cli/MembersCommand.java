@@ -16,6 +16,8 @@ import tools.jackson.databind.JsonNode;
 @Command(description = "Lists the members of the cluster.")
 final class MembersCommand implements Subcommand {
 
+    static final Call SUMMARY = Call.get("v3/admin/core/state/summary");
+
     @Mixin
     Format format = new Format();
 
@@ -24,9 +26,7 @@ final class MembersCommand implements Subcommand {
 
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-        JsonNode members = server.connect(terminal)
-                .call(Call.get("v3/admin/core/state/summary"))
-                .path("members");
+        JsonNode members = server.connect(terminal).call(SUMMARY).path("members");
         if (!members.isArray()) {
             throw new CommandFailure(CommandFailure.NO_REGISTRY);
         }
@@ -40,7 +40,14 @@ final class MembersCommand implements Subcommand {
                         .column("STATUS", row -> row.at("/figures/status").asString("no answer"))
                         .column("CONNECTIONS", "/figures/connections")
                         .column("VERSION", "/figures/version")
-                        .timeColumn("STARTED", "/figures/startedMillis"));
+                        .timeColumn("STARTED", "/figures/startedMillis")
+                        .column("WAY BACK", MembersCommand::wayBack));
         return 0;
+    }
+
+    /** Returns the empty text for a member that does not say. */
+    static String wayBack(JsonNode member) {
+        JsonNode finalized = member.at("/figures/finalized");
+        return !finalized.isBoolean() ? "" : finalized.asBoolean() ? "closed" : "open";
     }
 }

@@ -12,6 +12,7 @@ import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -20,12 +21,19 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
         description = {
-            "Prints the problems of a running cluster, worst first.",
+            "Prints the problems of a running cluster, worst first, and the state of an upgrade.",
             "Exits with 1 if one is worse than a notice, and with 2 if the server could not be asked."
         })
 final class StatusCommand implements Subcommand {
 
     private static final Call PROBLEMS = Call.get("v3/admin/core/state/problems");
+
+    /** {@code server} has the login that was accepted. */
+    private record Answer(RemoteServer server, JsonNode envelope) {
+        static Answer of(RemoteServer server) throws RemoteException, InterruptedException {
+            return new Answer(server, server.envelope(PROBLEMS));
+        }
+    }
 
     @Mixin
     private ServerOptions options = new ServerOptions();
@@ -38,27 +46,57 @@ final class StatusCommand implements Subcommand {
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
         RemoteServer server = options.connect(terminal);
-        JsonNode problems = ask(
-                        server,
-                        !terminal.variable(ServerOptions.passwordVariable(terminal))
-                                .isEmpty())
-                .path("data");
+        boolean hasPassword =
+                !terminal.variable(ServerOptions.passwordVariable(terminal)).isEmpty();
+        Answer answer = ask(server, hasPassword);
+        JsonNode problems = answer.envelope().path("data");
         if (!problems.isArray()) {
             throw new CommandFailure(CommandFailure.NO_REGISTRY);
         }
-        return show(terminal, server.address(), problems);
+        int status = show(terminal, server.address(), problems);
+        try {
+            showUpgrade(
+                    terminal,
+                    answer.server().call(MembersCommand.SUMMARY).path("members").values());
+        } catch (RemoteException e) {
+            // A member that is not ready tells its problems and nothing else.
+            terminal.note("the versions of the members are unknown: " + CommandFailure.ofCall(e));
+        }
+        return status;
+    }
+
+    /** Prints nothing unless an upgrade is under way. */
+    private static void showUpgrade(Terminal terminal, Collection<JsonNode> members) {
+        boolean open = members.stream().map(MembersCommand::wayBack).anyMatch("open"::equals);
+        long versions = members.stream()
+                .filter(member -> member.hasNonNull("figures"))
+                .map(StatusCommand::version)
+                .distinct()
+                .count();
+        if (open || versions > 1) {
+            terminal.print(
+                    open
+                            ? "The upgrade is not finalized: the way back is open until 'registry upgrade finalize'."
+                            : "The members run different versions.");
+            members.forEach(
+                    member -> terminal.print("  " + member.path("address").asString("") + ": " + version(member)));
+        }
+    }
+
+    private static String version(JsonNode member) {
+        return member.hasNonNull("figures") ? member.at("/figures/version").asString("an older version") : "no answer";
     }
 
     /** A denied call would itself be a problem, so a password that is set goes first. An open server needs no valid one. */
-    private static JsonNode ask(RemoteServer server, boolean hasPassword) throws RemoteException, InterruptedException {
+    private static Answer ask(RemoteServer server, boolean hasPassword) throws RemoteException, InterruptedException {
         try {
-            return server.envelope(PROBLEMS);
+            return Answer.of(server);
         } catch (RemoteException ofLogin) {
             if (!hasPassword || ofLogin.isUnanswered()) {
                 throw ofLogin;
             }
             try {
-                return server.as(Credentials.NONE).envelope(PROBLEMS);
+                return Answer.of(server.as(Credentials.NONE));
             } catch (RemoteException e) {
                 throw e.isDenial() ? ofLogin : e;
             }

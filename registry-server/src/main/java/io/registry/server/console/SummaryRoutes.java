@@ -7,6 +7,8 @@ import io.registry.server.core.Core;
 import io.registry.server.core.command.MassLossOperator;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.diagnostics.RecentChanges;
 import io.registry.server.http.Access;
@@ -31,7 +33,7 @@ final class SummaryRoutes {
     /** One member's view of its replication to another. */
     private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
 
-    /** An older member reports neither its version nor its start. */
+    /** An older member lacks the nullable figures, and one that is still loading the last two. */
     private record Figures(
             String status,
             int services,
@@ -40,7 +42,9 @@ final class SummaryRoutes {
             int subscriptions,
             List<Link> peers,
             @Nullable String version,
-            @Nullable Long startedMillis) {}
+            @Nullable Long startedMillis,
+            @Nullable Integer featureLevel,
+            @Nullable Boolean finalized) {}
 
     /** {@code figures} is null for a member that did not answer. */
     private record MemberRow(
@@ -128,6 +132,8 @@ final class SummaryRoutes {
                         peer.differing()))
                 .toList();
         ServiceManager services = core.local().services();
+        PersistentState state = core.local().store().state();
+        Integer level = FeatureLevel.isStored(state) ? FeatureLevel.of(state) : null;
         return new Figures(
                 core.local().readiness().status(),
                 services.serviceCount(),
@@ -136,7 +142,9 @@ final class SummaryRoutes {
                 core.pushes().slots(),
                 links,
                 sources.version(),
-                sources.startedMillis());
+                sources.startedMillis(),
+                level,
+                level == null ? null : level >= FeatureLevel.SUPPORTED);
     }
 
     private Operation summaryOperation() {

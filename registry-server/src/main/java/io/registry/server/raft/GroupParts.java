@@ -2,6 +2,7 @@ package io.registry.server.raft;
 
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
+import io.registry.server.core.persistent.FeatureLevel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ record GroupParts(
         Group group,
         Forwarding forwarding,
         CatchUp catchUp,
-        LevelAgreement levels,
         ClusterIdentity identity,
         Joining joining,
         GroupChanges asLeader,
@@ -42,15 +42,14 @@ record GroupParts(
         Group group = new Group(config, groupConfig, membership, nanos);
         Forwarding forwarding = new Forwarding(group, log, loop, threads);
         CatchUp catchUp = new CatchUp(log, group, membership, loop, threads, nanos);
-        LevelAgreement levels = new LevelAgreement(group, membership, admission.store(), catchUp, forwarding, threads);
-        GroupChanges changes = new GroupChanges(group, levels::committed);
+        GroupChanges changes =
+                new GroupChanges(group, () -> FeatureLevel.of(admission.store().state()));
         Forwarding.Log local = log;
         ClusterChanges forwarded = new ForwardedChanges(group, changes, local::member, loop, threads);
         return new GroupParts(
                 group,
                 forwarding,
                 catchUp,
-                levels,
                 new ClusterIdentity(membership, admission.store()),
                 new Joining(config.self(), group, membership, changes),
                 changes,

@@ -124,9 +124,8 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     }
 
     /**
-     * Once all members have been upgraded, an older caller may be a host that returned with the disk of an earlier cluster.
-     * A downgraded member is served again when the level has fallen. The requests of Ratis name their addressee, and a
-     * node that asks to join is called back.
+     * Once the upgrade is finalized, an older caller may be a host that returned with the disk of an earlier cluster.
+     * The requests of Ratis name their addressee, and a node that asks to join is called back.
      */
     @Override
     public void checkAnonymous(int kind) throws IOException {

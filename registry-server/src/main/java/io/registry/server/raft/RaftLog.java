@@ -75,6 +75,7 @@ public final class RaftLog implements PersistentLog {
     private final LogContinuity continuity;
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
+    private final ClusterLevel levels;
     private final @Nullable ScaleDown scaleDown;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
@@ -136,6 +137,8 @@ public final class RaftLog implements PersistentLog {
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
         this.group = GroupParts.of(config, membership, new LocalLog(), admission, loop, nanos, peers);
+        this.levels =
+                new ClusterLevel(group == null ? null : group.group(), membership, store, mark, this::submit, peers);
         this.scaleDown = group == null ? null : group.scaleDown();
         this.historyRoom = new HistoryRoom(disk, store, this, () -> HistoryRoom.ask(group, membership, peers));
     }
@@ -244,7 +247,9 @@ public final class RaftLog implements PersistentLog {
                 open.machine.eraseIfDue();
             }
             open.keepVote(member);
-            continuity.markIfDue(member);
+            if (levels.allowsMark()) {
+                continuity.markIfDue(member);
+            }
             if (group != null) {
                 settled = watchMembership(group, open, member);
             } else if (member.isClosed()) {
@@ -266,7 +271,6 @@ public final class RaftLog implements PersistentLog {
             case BEHIND -> {}
             case MEMBER -> {
                 parts.identity().check(member);
-                parts.levels().check();
                 if (scaleDown != null) {
                     scaleDown.removeVanished(member);
                 }
@@ -337,6 +341,16 @@ public final class RaftLog implements PersistentLog {
         completeStart();
     }
 
+    /** Completes the start in any case: reads need no level, and the next write tries again. */
+    private void initializeLevel() {
+        var unused = levels.initialize().whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.debug("the feature level was not stored, retrying", failure);
+            }
+            completeStart();
+        });
+    }
+
     /** Queued after the published changes, so that the service index is current when the start completes. */
     private void completeStart() {
         loop.post(() -> ready.complete(null));
@@ -356,7 +370,7 @@ public final class RaftLog implements PersistentLog {
                 group.catchUp().start();
             } else if (machine.publish(true)) {
                 loaded = true;
-                completeStart();
+                initializeLevel();
             }
         }
 
@@ -441,9 +455,8 @@ public final class RaftLog implements PersistentLog {
         @Override
         public void caughtUp() {
             // A long replay ends stale; the next round follows at once.
-            if (group != null && !ready.isDone() && staleness().isCurrent()) {
-                // First, so that the level fits the members from the first write on.
-                var unused = group.levels().review().thenRun(RaftLog.this::completeStart);
+            if (staleness().isCurrent() && !(ready.isDone() && levels.allows(FeatureLevel.BASE))) {
+                initializeLevel();
             }
         }
     }
@@ -501,12 +514,15 @@ public final class RaftLog implements PersistentLog {
     }
 
     private CompletionStage<CommandResult> submit(byte[] entry, int level) {
+        // Another member may just have finalized the upgrade.
+        return levels.allows(level)
+                ? submit(entry)
+                : catchUp().thenCompose(current -> levels.require(level)).thenCompose(allowed -> submit(entry));
+    }
+
+    private CompletionStage<CommandResult> submit(byte[] entry) {
         if (group != null) {
-            return level <= featureLevel()
-                    ? group.forwarding().propose(entry)
-                    : group.levels()
-                            .require(level)
-                            .thenCompose(committed -> group.forwarding().propose(entry));
+            return group.forwarding().propose(entry);
         }
         RaftMember open = openMember();
         if (open == null) {
@@ -536,10 +552,14 @@ public final class RaftLog implements PersistentLog {
         return new RegistryException(ErrorCode.NOT_READY, "this node is no longer a member of the cluster");
     }
 
-    /** A standalone node has nobody to agree with, and stores no level. */
     @Override
     public int featureLevel() {
-        return group == null ? FeatureLevel.SUPPORTED : group.levels().committed();
+        return levels.committed();
+    }
+
+    /** Raises the feature level to this server's, and completes with it; see {@link ClusterLevel#finalizeUpgrade}. */
+    public CompletionStage<Integer> finalizeUpgrade() {
+        return catchUp().thenCompose(current -> levels.finalizeUpgrade()).thenApply(done -> featureLevel());
     }
 
     @Override
@@ -628,7 +648,9 @@ public final class RaftLog implements PersistentLog {
         try {
             if (open != null) {
                 open.close();
-                continuity.markNow(open);
+                if (levels.allowsMark()) {
+                    continuity.markNow(open);
+                }
             }
             if (group != null) {
                 group.close();

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.registry.server.boot.RegistryServer;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Terminal;
+import io.registry.server.codec.Sha256;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
@@ -17,6 +18,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,8 +121,8 @@ class CommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "200, 403, login, nothing is wrong",
-        "403, 200, login anonymous, nothing is wrong",
+        "200, 403, login login, nothing is wrong",
+        "403, 200, login anonymous anonymous, nothing is wrong",
         "401, 403, login anonymous, status 401"
     })
     void statusTriesAPasswordThatIsSetBeforeACallWithoutLogin(
@@ -147,6 +149,37 @@ class CommandsTest {
                 directory.resolve("saved").toString());
 
         assertThat(ended.status()).as(ended.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, this version cannot read the backup", "1, 1, backup failed"})
+    void aBackupOfANewerServerIsKeptIfItIsWhole(int bytesLost, int status, String printed, @TempDir Path directory)
+            throws IOException {
+        byte[] content = "RGBACKUP\0\0\0\2 in a later format".getBytes(StandardCharsets.UTF_8);
+        byte[] backup = ByteBuffer.allocate(content.length + 32)
+                .put(content)
+                .put(Sha256.begin().digest(content))
+                .array();
+        Path file = directory.resolve("saved");
+        try (Stub server = new Stub(exchange -> {
+            exchange.sendResponseHeaders(200, backup.length - bytesLost);
+            exchange.getResponseBody().write(backup, 0, backup.length - bytesLost);
+            exchange.close();
+        })) {
+            Ended ended = run(
+                    Map.of(ServerOptions.ADMIN_PASSWORD, "hush"),
+                    "backup",
+                    "--server=" + server.address(),
+                    file.toString());
+
+            assertThat(ended.status()).as(ended.output()).isEqualTo(status);
+            assertThat(ended.output()).contains(printed);
+        }
+        if (status == 0) {
+            assertThat(file).hasBinaryContent(backup);
+        } else {
+            assertThat(directory).isEmptyDirectory();
+        }
     }
 
     @Test

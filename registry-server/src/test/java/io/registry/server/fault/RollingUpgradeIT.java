@@ -2,31 +2,42 @@ package io.registry.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.compat.ReleasedServer;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.fault.NodeCalls.Answer;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three members of a released version are upgraded one after another, under {@link Writers} and {@link WatchedLists}. At
- * each stage, old and new members alike take writes of every kind that they all know. Nothing acknowledged is lost, no list is short, and
- * the cluster gets an id. Gray releases are refused until the last member is upgraded.
+ * Three members of a release are upgraded one after another, all downgraded, upgraded again and finalized, under
+ * {@link Writers} and {@link WatchedLists}. At each stage, all members take writes of every kind that the release knows.
+ * Nothing acknowledged is lost, no list is short, and the level stays until the end, although a member is emptied.
  */
 @Tag("long")
 class RollingUpgradeIT {
 
-    private static final String RELEASE = "dd614fd5";
+    private static final String RELEASE = System.getProperty("tests.upgrade.from", "072b05f2");
+    private static final String FINALIZE = "/v3/admin/core/cluster/upgrade/finalize";
+    private static final Set<Stored> AFTER_LEVEL_4 = Set.of(
+            Stored.VERSIONS, Stored.TOKEN, Stored.ROLE, Stored.EXTERNAL_USER, Stored.IMPORT_MARK, Stored.GRAY_RELEASE);
+    private static final String EMPTYING = "emptying";
     private static final String ENTRY = "/v3/admin/cs/config";
     private static final String SERVICE = "partly-drained";
     private static final String SERVING = "10.6.0.1:8080";
@@ -37,7 +48,7 @@ class RollingUpgradeIT {
     private final NodeCalls calls = new NodeCalls();
 
     @Test
-    void nothingIsLostAndNoListIsShort() {
+    void nothingIsLostAndNoListIsShort(@TempDir Path directory) throws IOException, InterruptedException {
         Path released = ReleasedServer.startScript(RELEASE);
         List<TestServer> upgraded = new ArrayList<>();
         try (TestCluster cluster = TestCluster.forkOn(new LoopbackNetwork(Ports::free), 3, node -> {
@@ -49,33 +60,45 @@ class RollingUpgradeIT {
             try (WatchedLists lists = new WatchedLists(cluster);
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
-                writers.leaveOut(Set.of(
-                        Stored.VERSIONS,
-                        Stored.TOKEN,
-                        Stored.ROLE,
-                        Stored.EXTERNAL_USER,
-                        Stored.IMPORT_MARK,
-                        Stored.GRAY_RELEASE));
+                List<TestServer> old = List.copyOf(cluster.nodes());
+                int level = RELEASE.equals("dd614fd5") ? FeatureLevel.CONDITIONAL_REMOVAL : FeatureLevel.TRAFFIC;
+                writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());
                 writers.start();
                 writers.awaitAllKinds();
                 drainAndCreateAccount(members.get(0));
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
                 assertDrainAndAccount(members, writers);
 
-                for (TestServer successor : upgraded) {
-                    TestServer old = cluster.node(upgraded.indexOf(successor));
-                    lists.during("upgrade of " + old.address() + ", see " + old.logFile(), () -> {
-                        old.stop();
-                        cluster.replace(old, successor);
+                BiConsumer<String, TestServer> roll = (step, successor) -> {
+                    TestServer running = cluster.node(members.indexOf(successor.address()));
+                    lists.during(step + " of " + running.address() + ", see " + running.logFile(), () -> {
+                        running.stop();
+                        if (step.equals(EMPTYING)) {
+                            running.deleteData();
+                        }
+                        cluster.replace(running, successor);
                         successor.restart();
                     });
                     writers.awaitAllKinds();
                     assertDrainAndAccount(members, writers);
-                    if (upgraded.indexOf(successor) < upgraded.size() - 1) {
-                        assertGrayReleasesRefused(successor.address(), members, writers);
-                    }
-                    System.out.println("upgraded " + old.address() + ": " + writers.summary());
+                    assertLevel(level, members);
+                    System.out.println(step + " of " + running.address() + ": " + writers.summary());
+                };
+
+                roll.accept("upgrade", upgraded.get(0));
+                Answer early = calls.exchange(members.get(0), SETTLED, "POST", FINALIZE);
+                assertThat(early.status()).as(early.body()).isEqualTo(409);
+                awaitListeners(members);
+                upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
+                roll.accept(EMPTYING, upgraded.get(0));
+                if (level < FeatureLevel.GRAY_RELEASES) {
+                    assertGrayReleasesRefused(members.get(0), members, writers);
                 }
+                assertBackupIsRead(released, members.get(0), directory.resolve("saved"));
+
+                old.forEach(member -> roll.accept("downgrade", member));
+                upgraded.forEach(member -> roll.accept("second upgrade", member));
+                call(members.get(1), "POST", FINALIZE);
 
                 Await.until(
                         "a cluster id on every member",
@@ -100,6 +123,7 @@ class RollingUpgradeIT {
                         "PUT",
                         ENTRY + "/gray",
                         gray("grayName", "all", "percent", 100, "content", "gray"));
+                assertLevel(FeatureLevel.SUPPORTED, members);
                 assertServed("gray", members, writers);
                 writers.readFinalState();
                 writers.compareVersions();
@@ -108,6 +132,31 @@ class RollingUpgradeIT {
                 lists.assertComplete();
             }
         }
+    }
+
+    private void assertLevel(int level, List<String> members) {
+        for (String member : members) {
+            assertThat(call(member, "GET", "/actuator/prometheus")
+                            .body()
+                            .lines()
+                            .filter(line -> line.startsWith("registry_feature_level")))
+                    .singleElement()
+                    .asString()
+                    .endsWith(" " + level + ".0");
+        }
+    }
+
+    /** The release's command reads every record of its download. */
+    private static void assertBackupIsRead(Path released, String member, Path file)
+            throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(
+                        "sh", released.toString(), "backup", "--server=" + member, file.toString())
+                .redirectErrorStream(true);
+        command.environment().put(ServerOptions.ADMIN_PASSWORD, Administrator.PASSWORD);
+        Process backup = command.start();
+        String output = new String(backup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(backup.waitFor()).as(output).isZero();
+        assertThat(output).contains("configuration entries");
     }
 
     private void assertGrayReleasesRefused(String upgraded, List<String> members, Writers writers) {
@@ -135,6 +184,9 @@ class RollingUpgradeIT {
                         .data()
                         .required("pageItems"))
                 .hasSize(1);
+    }
+
+    private void awaitListeners(List<String> members) {
         // A member that misses the call's deadline counts as unreachable once; one that cannot read it, always.
         for (String member : members) {
             Await.until(

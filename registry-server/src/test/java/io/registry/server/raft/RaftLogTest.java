@@ -38,7 +38,10 @@ class RaftLogTest {
 
             PersistentState.Service service = log.state().service(LogFixture.SERVICE);
             assertThat(service.instances()).containsOnlyKeys("10.0.0.1:80");
-            assertThat(log.changes).containsExactly(new PersistentChange(LogFixture.SERVICE, service, "10.0.0.1:80"));
+            assertThat(log.changes)
+                    .containsExactly(
+                            PersistentChange.ELSEWHERE,
+                            new PersistentChange(LogFixture.SERVICE, service, "10.0.0.1:80"));
         }
     }
 
@@ -68,7 +71,9 @@ class RaftLogTest {
             log.propose(LogFixture.put(80));
             log.register(1_000, 300);
 
-            assertThat(log.changes).hasSize(300);
+            assertThat(log.changes)
+                    .filteredOn(change -> change.service() != null)
+                    .hasSize(300);
         }
     }
 

@@ -11,6 +11,8 @@ import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Moves clients between members, and has the HTTP calls that list and change members and compare their replicas. */
@@ -19,6 +21,7 @@ public final class ClusterFeature implements Feature {
     private final NodeContext node;
     private final NodeInfo self;
     private final ClusterChanges changes;
+    private final UpgradeRoutes upgrade;
     private final DistroSampler sampler;
     private final MemberLoads loads;
     private final Rebalancer rebalancer;
@@ -30,6 +33,7 @@ public final class ClusterFeature implements Feature {
             NodeContext node,
             NodeInfo self,
             ClusterChanges changes,
+            Supplier<CompletionStage<Integer>> finalizer,
             DistroSampler sampler,
             MemberLoads loads,
             Rebalancer rebalancer,
@@ -37,6 +41,7 @@ public final class ClusterFeature implements Feature {
         this.node = node;
         this.self = self;
         this.changes = changes;
+        this.upgrade = new UpgradeRoutes(finalizer);
         this.sampler = sampler;
         this.loads = loads;
         this.rebalancer = rebalancer;
@@ -54,6 +59,7 @@ public final class ClusterFeature implements Feature {
         Membership membership = node.members().membership();
         new MemberRoutes(self, membership, sampler).addTo(routes);
         new MembershipRoutes(membership, changes).addTo(routes);
+        upgrade.addTo(routes);
         new DistroRoutes(sampler, repair, node.operators().router(), membership, self).addTo(routes);
         new VerifyRoutes(repair, node.core().local().services()).addTo(routes);
         new LoaderRoutes(node.core().clients(), loads, rebalancer).addTo(routes);

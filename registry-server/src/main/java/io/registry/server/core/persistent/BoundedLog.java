@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The limit is checked on proposal, never on apply: the content of a Raft log, snapshot or backup is accepted at any
  * size.
  *
- * <p>The same dry run keeps a command without effect out of the log if it needs a {@link FeatureLevel}, because it would
- * rule out a downgrade for nothing.
+ * <p>The same dry run keeps a command without effect out of the log if it needs a {@link FeatureLevel}, so that it also
+ * succeeds before an upgrade is finalized.
  *
  * <p><b>Threading</b>: thread-safe.
  */

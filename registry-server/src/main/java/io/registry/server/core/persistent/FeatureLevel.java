@@ -2,10 +2,11 @@ package io.registry.server.core.persistent;
 
 /**
  * Versions of what members can store. An older member halts at a command that it does not know, so each command names
- * the level that it needs, and may be proposed only when the cluster has committed that level.
+ * the level that it needs, and may be proposed only when the cluster has committed that level. A new cluster begins at
+ * the highest; an upgraded one keeps its level until the operator finalizes the upgrade.
  *
  * <p>The level is stored as a switch that no route sets. Every release can store a switch, so a level can be committed
- * while members of several versions run, and committing it does not by itself prevent a downgrade.
+ * while members of several versions run. Members of 1.0.0 still set it by themselves, but never above their own.
  */
 public final class FeatureLevel {
 
@@ -41,12 +42,19 @@ public final class FeatureLevel {
     /** {@link Zone}s and {@link TrafficRule}s. */
     public static final int TRAFFIC = 10;
 
+    /** All that version 1.1.0 stores and 1.0.0 cannot read. */
+    public static final int VERSION_1_1 = 11;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = TRAFFIC;
+    public static final int SUPPORTED = VERSION_1_1;
 
     private FeatureLevel() {}
 
-    /** Returns the level that all members have confirmed. */
+    public static boolean isStored(PersistentState state) {
+        return state.switches().containsKey(ClusterSwitches.FEATURE_LEVEL);
+    }
+
+    /** Returns the committed level. */
     public static int of(PersistentState state) {
         String stored = state.switches().get(ClusterSwitches.FEATURE_LEVEL);
         if (stored != null) {

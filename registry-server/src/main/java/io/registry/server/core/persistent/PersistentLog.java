@@ -28,7 +28,7 @@ public interface PersistentLog extends AutoCloseable {
      *     listener
      * @throws io.registry.api.error.RegistryException directly or through the stage: {@code NO_LEADER} without a
      *     quorum, {@code STORAGE} if this member cannot store it, {@code OVERLOADED} if too many proposals are pending,
-     *     {@code OVER_LIMIT} if the command or state is too large, {@code NOT_READY} if a member lacks its
+     *     {@code OVER_LIMIT} if the command or state is too large, {@code NOT_READY} if the cluster is below its
      *     {@link FeatureLevel}. Except after the last two, the command may still commit
      */
     CompletionStage<CommandResult> propose(PersistentCommand command);
@@ -55,7 +55,7 @@ public interface PersistentLog extends AutoCloseable {
     int featureLevel();
 
     /**
-     * Proposes a conditional command. While a member is too old for it, proposes one that writes without the condition;
+     * Proposes a conditional command. While the cluster is below its level, proposes one that writes without the condition;
      * the caller has checked that in {@link #whenCurrent}, so only a concurrent write can go unnoticed.
      */
     default CompletionStage<CommandResult> proposeOr(PersistentCommand conditional, PersistentCommand unconditional) {

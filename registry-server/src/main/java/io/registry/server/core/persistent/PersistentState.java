@@ -156,6 +156,11 @@ public record PersistentState(
                 .withGray(gray.portable());
     }
 
+    /** Returns whether nothing is stored but {@link ClusterSwitches}. A cluster that has served has at least a signing key. */
+    public boolean isBlank() {
+        return StateBytes.of(withSwitches(switches.minusAll(ClusterSwitches.ALL))) == 0;
+    }
+
     PersistentState withAccounts(Accounts newAccounts) {
         return new PersistentState(
                 services,

@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.TestServer;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class UpgradeTest {
-    private static final String NO_EXPIRY = "--registry.config.history.age=3650d";
     private static final String RELEASED_LOGIN = "Basic "
             + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
 
@@ -47,13 +42,7 @@ class UpgradeTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aReleasedDataDirectoryOpensWhole(String release) throws IOException {
-        try (TestServer server = TestServer.start("--registry.data-dir-moved=true", NO_EXPIRY)) {
-            server.stop();
-            server.deleteData();
-            unzip(resource(release, "data.zip"), server.dataDirectory());
-
-            server.restart();
-
+        try (TestServer server = ReleasedData.open(release)) {
             assertReleasedState(server, release);
             assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
                     .as("audit log")
@@ -69,7 +58,7 @@ class UpgradeTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aReleasedBackupIsRestoredWhole(String release) throws IOException {
-        try (TestServer server = TestServer.start(NO_EXPIRY)) {
+        try (TestServer server = TestServer.start(ReleasedData.NO_EXPIRY)) {
             HttpResponse<String> restored = new AdminHttp(server)
                     .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
                             .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
@@ -106,7 +95,9 @@ class UpgradeTest {
                     HttpResponse<String> own = new AdminHttp(server)
                             .anonymous(HttpRequest.newBuilder(server.url("/v3/auth/token/list"))
                                     .header("Authorization", "Bearer " + userNameAndToken[2]));
-                    assertThat(own.statusCode()).as(own.body()).isEqualTo(userNameAndToken[1].equals("kept") ? 200 : 403);
+                    assertThat(own.statusCode())
+                            .as(own.body())
+                            .isEqualTo(userNameAndToken[1].equals("kept") ? 200 : 403);
                 });
     }
 
@@ -126,16 +117,6 @@ class UpgradeTest {
         return new AdminHttp(server)
                 .anonymous(HttpRequest.newBuilder(server.url(path)).header("Authorization", RELEASED_LOGIN))
                 .body();
-    }
-
-    private static void unzip(byte[] archive, Path directory) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = directory.resolve(entry.getName());
-                Files.createDirectories(file.getParent());
-                Files.copy(zip, file);
-            }
-        }
     }
 
     private static byte[] resource(String release, String name) throws IOException {

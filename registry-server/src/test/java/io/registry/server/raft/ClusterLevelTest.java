@@ -1,11 +1,9 @@
 package io.registry.server.raft;
 
-import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -16,10 +14,10 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -28,10 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-class LevelAgreementTest {
+class ClusterLevelTest {
 
     private static final PersistentCommand DRAIN = new PersistentCommand.PutDrain(
             new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
+
+    private static final PersistentCommand ROLE = new PersistentCommand.DefineRole("apps");
 
     @TempDir
     Path directory;
@@ -58,55 +58,60 @@ class LevelAgreementTest {
     }
 
     @Test
-    void theLevelIsThatOfTheOldestMemberUntilItIsUpgraded() throws IOException {
+    void anUpgradedClusterKeepsItsLevelUntilAllMembersConfirmTheFinalization() throws IOException {
         try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
             List<Node> nodes = group.start();
             LogFixture leader = nodes.get(0).fixture();
+            leader.insist(FeatureLevel.commit(FeatureLevel.CONFIGURATION));
             Node old = nodes.get(2);
-            old.stop();
-            leader.insist(FeatureLevel.commit(FeatureLevel.BASE));
-            assertThatThrownBy(() -> leader.propose(DRAIN))
-                    .hasMessageContaining(
-                            "needs feature level 1, and member " + old.member.http() + " has not confirmed");
-
+            old.wipe();
+            assertThatThrownBy(() -> finalizeUpgrade(leader))
+                    .hasMessageContaining("member " + old.member.http() + " does not answer");
             try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
                 port.open(old.listen());
-                leader.insist(DRAIN);
-                assertThatThrownBy(() ->
-                                leader.propose(new PersistentCommand.CreateNamespace(new Namespace("a", "a", ""))))
-                        .hasMessageContaining("member " + old.member.http() + " supports only level 1");
-                assertThatThrownBy(() -> leader.propose(new PersistentCommand.PutConfig(
-                                new ConfigKey("", "g", "large"),
-                                new ConfigEntry("x".repeat(1 << 20), "md5", "text", "", "", 0, 0, 1),
-                                null)))
-                        .hasMessageContaining("needs feature level 3");
-                assertThatThrownBy(() -> leader.propose(new PersistentCommand.DefineRole("apps")))
-                        .hasMessageContaining("needs feature level 8, and member " + old.member.http());
-                ConfigKey key = new ConfigKey("", "g", "a");
-                for (PersistentCommand command : List.of(
-                        new PersistentCommand.PurgeHistory(key, 1),
-                        new PersistentCommand.DeleteConfig(
-                                key, new Stamp("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")))) {
-                    assertThatThrownBy(() -> leader.propose(command))
-                            .hasMessageContaining("needs feature level 7, and member " + old.member.http());
-                }
+                assertThatThrownBy(() -> finalizeUpgrade(leader))
+                        .hasMessageContaining("member " + old.member.http() + " supports feature level 1,");
             }
 
             old.launch();
-            Await.until("raised", SOON, () -> leader.log.featureLevel() == FeatureLevel.SUPPORTED);
+            old.awaitStarted();
+            old.fixture().insist(DRAIN);
+            ConfigKey key = new ConfigKey("", "g", "a");
+            Map.of(
+                            new PersistentCommand.CreateNamespace(new Namespace("a", "a", "")),
+                            2,
+                            LogFixture.text("large", 1 << 20, 1),
+                            3,
+                            new PersistentCommand.PurgeHistory(key, 1),
+                            7,
+                            new PersistentCommand.DeleteConfig(
+                                    key, new Stamp("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")),
+                            7,
+                            ROLE,
+                            8)
+                    .forEach((command, level) -> assertThatThrownBy(
+                                    () -> old.fixture().propose(command))
+                            .hasMessageContainingAll("needs feature level " + level, "registry upgrade finalize"));
+
+            assertThat(finalizeUpgrade(nodes.get(1).fixture())).isEqualTo(FeatureLevel.SUPPORTED);
+            assertThat(old.fixture().propose(ROLE)).isEqualTo(CommandResult.DONE);
         }
     }
 
     @Test
-    void theLevelFallsWhenAMemberIsDowngraded() throws IOException {
+    void anOlderServerInThePlaceOfAMemberLowersNothing() throws IOException {
         try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
             List<Node> nodes = group.start();
             Node old = nodes.get(2);
             old.stop();
             try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
                 port.open(old.listen());
+                nodes.get(1).stop();
+                nodes.get(1).launch();
+                nodes.get(1).awaitStarted();
 
-                Await.until("lowered", SOON, () -> nodes.get(0).log().featureLevel() == FeatureLevel.CONFIGURATION);
+                nodes.get(1).fixture().insist(ROLE);
+                assertThat(nodes.get(1).log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
             }
         }
     }
@@ -124,6 +129,10 @@ class LevelAgreementTest {
                                 + FeatureLevel.SUPPORTED);
             }
         }
+    }
+
+    private static int finalizeUpgrade(LogFixture member) {
+        return member.log.finalizeUpgrade().toCompletableFuture().join();
     }
 
     /** Knows the requests of the release before feature levels, and stores nothing. */

@@ -1,0 +1,51 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.testkit.ReleasedData;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Standalone servers on the data directories of both releases of 1.0.0, neither of which stores its level. */
+@Tag("slow")
+class FinalizeCommandTest {
+
+    @Test
+    void whatTheReleaseCannotReadWaitsForTheCommand(@TempDir Path directory) throws IOException {
+        try (TestServer server = ReleasedData.open("/upgrade/dd614fd5")) {
+            Shell shell = shell(server);
+            server.stop();
+            server.restart();
+            assertThat(shell.ok("members")).containsPattern("WAY BACK\\R.* open\\R");
+            assertThat(shell.ok("status")).contains("the way back is open", "  " + server.address() + ": ");
+            assertThat(shell.run("token create early").err())
+                    .contains("503", "has level 4", "registry upgrade finalize");
+
+            assertThat(shell.ok("upgrade finalize")).startsWith("the upgrade is finalized");
+
+            shell.ok("token create late");
+            assertThat(shell.ok("backup", directory.resolve("saved"))).contains(", 1 API tokens");
+            shell.ok("upgrade finalize");
+            assertThat(shell.ok("members")).containsPattern("WAY BACK\\R.* closed\\R");
+            assertThat(shell.ok("status")).doesNotContain("way back");
+        }
+    }
+
+    @Test
+    void whatTheReleaseCouldStoreDoesNotWait() throws IOException {
+        try (TestServer server = ReleasedData.open("/upgrade/072b05f2")) {
+            shell(server).ok("token create early");
+
+            assertThat(shell(server).ok("members --json")).contains("\"featureLevel\":10,\"finalized\":false");
+        }
+    }
+
+    private static Shell shell(TestServer server) {
+        return Shell.at(server.address()).with(ServerOptions.ADMIN_PASSWORD, "password of the release");
+    }
+}
