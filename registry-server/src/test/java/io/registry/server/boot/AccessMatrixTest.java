@@ -9,12 +9,11 @@ import io.registry.server.boot.AccessTable.Mode;
 import io.registry.server.boot.AccessTable.Row;
 import io.registry.server.grpc.GrpcCounters;
 import io.registry.server.http.Route;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -156,8 +155,7 @@ class AccessMatrixTest {
             Addressing addressing = Addressing.UNSPACED;
             for (String path : List.of("/v1/ns/cluster", "/v3/admin/ns/cluster", "/v3/console/ns/service/cluster")) {
                 needs.forEach((checker, need) -> {
-                    String query = "?healthChecker=" + URLEncoder.encode(checker, StandardCharsets.UTF_8) + "&"
-                            + addressing.query();
+                    String query = "?healthChecker=" + Http.encode(checker) + "&" + addressing.query();
                     findWrong(
                             Row.of(need, "operate", "service"),
                             addressing,
@@ -202,14 +200,14 @@ class AccessMatrixTest {
                 String pathAndQuery,
                 String form,
                 Map<String, String> wrong) {
-            Map<Caller, CompletableFuture<HttpResponse<String>>> answers = new LinkedHashMap<>();
+            Map<Caller, CompletableFuture<Response>> answers = new LinkedHashMap<>();
             for (Caller caller : server.callers()) {
                 if (caller.isKnown() || addressing == Addressing.UNSPACED) {
                     answers.put(caller, server.send(method, pathAndQuery, form, caller.token()));
                 }
             }
             answers.forEach((caller, coming) -> {
-                HttpResponse<String> answer = coming.join();
+                Response answer = coming.join();
                 String expected = row.refusal(caller, addressing, mode);
                 if (!isRight(answer, row, expected)) {
                     String body = answer.body();
@@ -221,7 +219,7 @@ class AccessMatrixTest {
             });
         }
 
-        private static boolean isRight(HttpResponse<String> answer, Row row, @Nullable String why) {
+        private static boolean isRight(Response answer, Row row, @Nullable String why) {
             int status = answer.statusCode();
             if (why != null && answer.uri().getPath().startsWith("/nacos/eureka/")) {
                 return status == 401

@@ -1,7 +1,5 @@
 package io.registry.server.boot;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.registry.server.auth.Logins;
 import io.registry.server.boot.AccessTable.Caller;
 import io.registry.server.boot.AccessTable.Grant;
@@ -10,11 +8,9 @@ import io.registry.server.boot.AccessTable.Services;
 import io.registry.server.http.Route;
 import io.registry.server.http.Routes;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,17 +24,16 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** A server in this process, with a user for every kind of right that the tables tell apart. */
 final class AccessServer implements AutoCloseable {
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Set<String> EVERY_VERB = Set.of("register", "discover", "operate");
 
     private final ConfigurableApplicationContext context;
-    private final String base;
+    private final Http http;
     private final List<Caller> callers = new ArrayList<>();
 
     private AccessServer(ConfigurableApplicationContext context) {
         this.context = context;
-        this.base = "http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port") + "/nacos";
+        this.http = Http.at(
+                "http://127.0.0.1:" + context.getEnvironment().getRequiredProperty("local.server.port") + "/nacos");
     }
 
     /** Starts a server. */
@@ -73,7 +68,7 @@ final class AccessServer implements AutoCloseable {
     }
 
     private void addCallers() {
-        String admin = token("nacos", Administrator.PASSWORD);
+        String admin = http.login("nacos", Administrator.PASSWORD);
         unknown("nobody", null, Logins.NO_LOGIN);
         unknown("garbage", "garbage", "token invalid!");
         unknown("expired", SignedToken.expired("nacos"), "token expired!");
@@ -104,29 +99,19 @@ final class AccessServer implements AutoCloseable {
     }
 
     private void user(String admin, String name, String action, @Nullable Grant grant) {
-        as(admin, "/v3/auth/user?username=" + name + "&password=" + name + "-1");
-        as(admin, "/v3/auth/role?username=" + name + "&role=" + name + "s");
+        http.bearer(admin)
+                .post("/v3/auth/user?username=" + name + "&password=" + name + "-1")
+                .ok();
+        http.bearer(admin)
+                .post("/v3/auth/role?username=" + name + "&role=" + name + "s")
+                .ok();
         if (grant != null) {
-            as(
-                    admin,
-                    "/v3/auth/permission?role=" + name + "s&action=" + action + "&resource="
-                            + grant.services().resource());
+            http.bearer(admin)
+                    .post("/v3/auth/permission?role=" + name + "s&action=" + action + "&resource="
+                            + grant.services().resource())
+                    .ok();
         }
-        callers.add(new Caller(name, token(name, name + "-1"), null, grant, false));
-    }
-
-    private void as(String token, String pathAndQuery) {
-        HttpResponse<String> answer = send("POST", pathAndQuery, "", token).join();
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-    }
-
-    private String token(String user, String password) {
-        return send("POST", "/v3/auth/user/login", "username=" + user + "&password=" + password.replace(' ', '+'), null)
-                .join()
-                .headers()
-                .firstValue("Authorization")
-                .orElseThrow()
-                .substring("Bearer ".length());
+        callers.add(new Caller(name, http.login(name, name + "-1"), null, grant, false));
     }
 
     /**
@@ -134,18 +119,8 @@ final class AccessServer implements AutoCloseable {
      *
      * @param form the parameters in the body; empty for no body
      */
-    CompletableFuture<HttpResponse<String>> send(
-            String method, String pathAndQuery, String form, @Nullable String token) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + pathAndQuery));
-        if (form.isEmpty()) {
-            request.method(method, HttpRequest.BodyPublishers.noBody());
-        } else {
-            request.method(method, HttpRequest.BodyPublishers.ofString(form))
-                    .header("Content-Type", "application/x-www-form-urlencoded");
-        }
-        if (token != null) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+    CompletableFuture<Response> send(String method, String pathAndQuery, String form, @Nullable String token) {
+        Http caller = token == null ? http : http.bearer(token);
+        return (form.isEmpty() ? caller : caller.body(Http.FORM, form)).start(method, pathAndQuery);
     }
 }

@@ -6,17 +6,13 @@ import static io.registry.server.testkit.RawConnections.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.testkit.Administrator;
-import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,7 +218,7 @@ class HttpCapacityTest {
             // The first bytes of a TLS record.
             handshakes.open(2 * CONNECTIONS, "\026\003");
             CompletableFuture<Boolean> resume = blockLoop(own);
-            List<CompletableFuture<HttpResponse<String>>> writes;
+            List<CompletableFuture<Response>> writes;
             try {
                 writes = IntStream.range(0, 2 * THREADS)
                         .mapToObj(i -> begin(own, "POST", "/v1/ns/instance?serviceName=s&ip=127.0.0.9&port=" + (i + 1)))
@@ -349,19 +345,12 @@ class HttpCapacityTest {
                 .orElseThrow(() -> new AssertionError("no metric " + series));
     }
 
-    private static HttpResponse<String> send(TestServer node, String method, String path) {
+    private static Response send(TestServer node, String method, String path) {
         return begin(node, method, path).join();
     }
 
     /** On a new connection, which the server cannot have evicted. */
-    private static CompletableFuture<HttpResponse<String>> begin(TestServer node, String method, String path) {
-        HttpRequest request = Administrator.request(node.url(path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(SOON)
-                .build();
-        return HttpClient.newBuilder()
-                .sslContext(AnyCertificate.context())
-                .build()
-                .sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    private static CompletableFuture<Response> begin(TestServer node, String method, String path) {
+        return node.http().ownConnections().timeout(SOON).start(method, path);
     }
 }

@@ -2,19 +2,14 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +40,6 @@ import tools.jackson.databind.json.JsonMapper;
 class MonitoringFilesTest {
 
     private static final JsonMapper JSON = new JsonMapper();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     /** Prometheus adds them to every series; the last on Kubernetes. */
     private static final Set<String> TARGET_LABELS = Set.of("job", "instance", "pod");
@@ -218,20 +212,9 @@ class MonitoringFilesTest {
     }
 
     private static String send(TestServer server, String method, String path) {
-        try {
-            HttpResponse<String> response = HTTP.send(
-                    Administrator.request(server.url(path))
-                            .method(method, HttpRequest.BodyPublishers.noBody())
-                            .header("User-Agent", "Nacos-Java-Client:v1.4.1")
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString());
-            assertThat(response.statusCode()).isEqualTo(200);
-            return response.body();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return server.http()
+                .header("User-Agent", "Nacos-Java-Client:v1.4.1")
+                .exchange(method, path)
+                .ok();
     }
 }

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class RegistryNodeTest {
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String INSTANCE = "/v1/ns/instance?ip=127.0.0.9&port=80&serviceName=";
 
@@ -171,11 +168,7 @@ class RegistryNodeTest {
         return exchange(node, method, path).body();
     }
 
-    private static HttpResponse<String> exchange(TestServer node, String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(node.url(path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(TIMEOUT)
-                .build();
-        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    private static Response exchange(TestServer node, String method, String path) {
+        return node.http().anonymous().timeout(TIMEOUT).exchange(method, path);
     }
 }

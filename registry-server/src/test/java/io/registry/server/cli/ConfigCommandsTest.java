@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.remote.Call;
-import io.registry.server.remote.Endpoint;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,17 +76,11 @@ class ConfigCommandsTest {
     /** Begins a long poll that declares an address, and holds this text. */
     private void listen(String address, String text) {
         String listening = "a\2G\2" + ConfigOperator.md5(text) + "\2" + shell.namespace() + "\1";
-        var unused = Endpoint.http(false)
-                .build()
-                .sendAsync(
-                        Administrator.request(SERVER.url("/v1/cs/configs/listener"))
-                                .header("Content-Type", "application/x-www-form-urlencoded")
-                                .header("Long-Pulling-Timeout", "30000")
-                                .header("X-Real-IP", address)
-                                .POST(HttpRequest.BodyPublishers.ofString(
-                                        "Listening-Configs=" + URLEncoder.encode(listening, StandardCharsets.UTF_8)))
-                                .build(),
-                        HttpResponse.BodyHandlers.discarding());
+        var unused = SERVER.http()
+                .header("Long-Pulling-Timeout", "30000")
+                .header("X-Real-IP", address)
+                .form("Listening-Configs", listening)
+                .start("POST", "/v1/cs/configs/listener");
         Await.until(
                 address + " listens",
                 Duration.ofMinutes(1),

@@ -3,21 +3,17 @@ package io.registry.server.cli;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.registry.server.remote.Endpoint;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** An HTTP server that gives the answers which no server of this build does. */
 final class Stub implements AutoCloseable {
-
-    private static final HttpClient HTTP = Endpoint.http(false).build();
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
@@ -32,19 +28,13 @@ final class Stub implements AutoCloseable {
 
     /** Passes a call on, and edits the body of its answer. */
     static void forward(HttpExchange exchange, Side to, UnaryOperator<String> edit) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create("http://" + to.address() + exchange.getRequestURI()))
-                .method(
-                        exchange.getRequestMethod(),
-                        HttpRequest.BodyPublishers.ofByteArray(
-                                exchange.getRequestBody().readAllBytes()));
+        Http http = Http.at("http://" + to.address())
+                .body(BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
         for (String name : List.of("Authorization", "Content-Type", "casMd5")) {
-            if (exchange.getRequestHeaders().containsKey(name)) {
-                request.header(name, exchange.getRequestHeaders().getFirst(name));
-            }
+            http = http.header(name, exchange.getRequestHeaders().getFirst(name));
         }
-        HttpResponse<String> response = HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .join();
+        Response response = http.exchange(
+                exchange.getRequestMethod(), exchange.getRequestURI().toString());
         RecordedNacos.send(exchange, response.statusCode(), edit.apply(response.body()));
     }
 

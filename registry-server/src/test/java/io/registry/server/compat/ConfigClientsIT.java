@@ -2,12 +2,9 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpClient;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +23,6 @@ class ConfigClientsIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final String TEXT = "名=ü 😀\r\nend";
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final TestServer server = TestServer.start();
 
     @AfterEach
@@ -108,9 +104,7 @@ class ConfigClientsIT {
     }
 
     private String get(String path) {
-        return http.sendAsync(Administrator.request(server.url(path)).build(), HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return server.http().get(path).body();
     }
 
     private double listenRequests() {

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -43,8 +41,6 @@ class ConfigFaultIT {
     private static final List<String> LISTS =
             IntStream.range(0, 10).mapToObj(i -> "list" + i).toList();
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
     private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
@@ -101,31 +97,29 @@ class ConfigFaultIT {
             // Each in turn, so that one of them is the leader.
             for (int member = 0; member < 3; member++) {
                 String path = "/v1/cs/configs?group=G&dataId=meanwhile" + member;
-                URI away = cluster.node(member).url(path);
-                URI other = cluster.node((member + 1) % 3).url(path);
+                Http away = http(cluster.node(member));
+                Http other = http(cluster.node((member + 1) % 3));
                 // A member writes configuration only after it has reached all others once.
                 entries(cluster.node((member + 1) % 3));
-                Await.until("missing", SETTLED, () -> status(away) == 404);
+                Await.until("missing", SETTLED, () -> away.get(path).statusCode() == 404);
                 cluster.node(member).pause();
                 Await.until(
-                        "created", SETTLED, () -> post(other, "x", "").join().statusCode() == 200);
+                        "created",
+                        SETTLED,
+                        () -> post(other, path, "x", "").join().statusCode() == 200);
                 long stale = System.nanoTime() + STALENESS_MAX.toNanos();
                 Await.until("the member is stale", SETTLED, () -> System.nanoTime() - stale > 0);
-                var waiting = send(HttpRequest.newBuilder(away));
+                var waiting = away.start("GET", path);
                 cluster.heal();
 
                 assertThat(waiting.join().statusCode()).isNotEqualTo(404);
                 Await.until("found", SETTLED, () -> {
-                    int status = status(away);
+                    int status = away.get(path).statusCode();
                     assertThat(status).isNotEqualTo(404);
                     return status == 200;
                 });
             }
         }
-    }
-
-    private int status(URI uri) {
-        return send(HttpRequest.newBuilder(uri)).join().statusCode();
     }
 
     private void awaitWrites(int more) {
@@ -153,12 +147,14 @@ class ConfigFaultIT {
 
     private void write(TestCluster cluster) {
         int write = sent.getAndIncrement();
-        URI uri = cluster.node(write % 3).url("/v1/cs/configs?group=G&dataId=" + dataId(write));
+        Http member = http(cluster.node(write % 3));
+        String path = "/v1/cs/configs?group=G&dataId=" + dataId(write);
         var response = write % 2 == 0
-                ? post(uri, Integer.toString(write), "0")
-                : send(HttpRequest.newBuilder(uri))
+                ? post(member, path, Integer.toString(write), "0")
+                : member.start("GET", path)
                         .thenCompose(read -> post(
-                                uri,
+                                member,
+                                path,
                                 read.body() + "," + write,
                                 read.headers().firstValue("Content-MD5").orElseThrow()));
         var unused = response.whenComplete((answer, failure) -> {
@@ -172,15 +168,12 @@ class ConfigFaultIT {
         });
     }
 
-    private CompletableFuture<HttpResponse<String>> post(URI uri, String text, String md5) {
-        return send(HttpRequest.newBuilder(uri)
-                .header("casMd5", md5)
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString("content=" + text)));
+    private CompletableFuture<Response> post(Http member, String path, String text, String md5) {
+        return member.header("casMd5", md5).form("content", text).start("POST", path);
     }
 
-    private CompletableFuture<HttpResponse<String>> send(HttpRequest.Builder request) {
-        return http.sendAsync(request.timeout(Duration.ofSeconds(15)).build(), HttpResponse.BodyHandlers.ofString());
+    private static Http http(TestServer member) {
+        return member.http().anonymous().timeout(Duration.ofSeconds(15));
     }
 
     private record Stored(String text, String md5) {}
@@ -190,15 +183,14 @@ class ConfigFaultIT {
         Await.until(
                 "caught up",
                 SETTLED,
-                () -> post(member.url("/v1/cs/configs?group=barrier&dataId=a"), "x", "")
+                () -> post(http(member), "/v1/cs/configs?group=barrier&dataId=a", "x", "")
                                 .join()
                                 .statusCode()
                         == 200);
         Map<String, Stored> entries = new HashMap<>();
         for (int page = 0; entries.size() == page * 500; page++) {
-            String body = send(HttpRequest.newBuilder(
-                            member.url("/v1/cs/configs?search=accurate&group=G&pageSize=500&pageNo=" + (page + 1))))
-                    .join()
+            String body = http(member)
+                    .get("/v1/cs/configs?search=accurate&group=G&pageSize=500&pageNo=" + (page + 1))
                     .body();
             JsonMapper.shared()
                     .readTree(body)

@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.Chromium;
 import io.registry.server.console.Tab;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,7 +19,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** A host with 300 services is drained in the console while real clients subscribe to all of them. Prints how long each one took. */
 @Tag("long")
@@ -41,7 +36,6 @@ class DrainIT {
     private static final List<String> REDUNDANT = ALL.subList(3, ALL.size());
 
     private final Map<String, NacosClient> consumers = new LinkedHashMap<>();
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
     void allSubscribersLoseTheHostAndGetItBack() throws IOException, InterruptedException {
@@ -124,14 +118,10 @@ class DrainIT {
         return !lists.isEmpty() && lists.get(lists.size() - 1).equals(expected);
     }
 
-    private JsonNode call(TestServer server, String method, String query) throws IOException, InterruptedException {
-        HttpResponse<String> response = http.send(
-                Administrator.request(server.url("/v3/admin/ns/drain" + query))
-                        .timeout(SOON)
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(response.body()).get("data");
+    private JsonNode call(TestServer server, String method, String query) {
+        return server.http()
+                .timeout(SOON)
+                .exchange(method, "/v3/admin/ns/drain" + query)
+                .data();
     }
 }

@@ -5,18 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.cli.TransferRun;
 import io.registry.server.compat.driver.ConfigDriver;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.FileSearch;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +52,7 @@ class EncryptedEntriesTest {
             "--registry.config.cipher-aes=true",
             "--registry.limits.configuration=1KB",
             "--registry.config.refuse-malformed=true");
-    private final AdminHttp http = new AdminHttp(server);
+    private final Http http = server.http();
     private String namespace = "";
 
     @BeforeEach
@@ -66,7 +64,7 @@ class EncryptedEntriesTest {
     @AfterAll
     void noPlainTextIsInTheLogTheAuditLogOrAnyFile() {
         try (server) {
-            String audit = http.send("GET", "/v3/admin/core/ops/flight", "limit", 1_000);
+            String audit = http.get("/v3/admin/core/ops/flight", "limit", 1_000).ok();
             server.stop();
             assertThat(audit).contains(NAME).doesNotContain(MARKER);
             assertThat(server.log()).isNotEmpty().doesNotContain(MARKER);
@@ -101,12 +99,11 @@ class EncryptedEntriesTest {
         call("POST", ENTRY, NAME, "content", CIPHERTEXT, "encryptedDataKey", KEY);
 
         assertThat(stored(NAME)).containsExactly(CIPHERTEXT, KEY);
-        HttpResponse<String> read = http.exchange("GET", about("/v1/cs/configs", NAME));
+        Response read = http.get(about("/v1/cs/configs", NAME));
         assertThat(read.body()).isEqualTo(PLAIN);
         assertThat(read.headers().firstValue("Content-MD5")).contains(ConfigOperator.md5(CIPHERTEXT));
         assertThat(read.headers().firstValue("Encrypted-Data-Key")).contains(KEY);
-        assertThat(http.send("GET", about("/v1/cs/configs", NAME) + "&show=all"))
-                .contains(PLAIN, "\"decrypted\":true");
+        assertThat(http.get(about("/v1/cs/configs", NAME) + "&show=all").ok()).contains(PLAIN, "\"decrypted\":true");
         assertThat(List.of(
                         call("GET", "/v2/cs/config", NAME),
                         call("GET", ENTRY, NAME).path("content"),
@@ -115,8 +112,8 @@ class EncryptedEntriesTest {
                 .extracting(JsonNode::asString)
                 .containsOnly(PLAIN);
         String search = "/v2/cs/config/searchDetail?search=blur&tenant=" + namespace;
-        assertThat(http.send("GET", search)).contains(CIPHERTEXT).doesNotContain(MARKER);
-        assertThat(http.send("GET", search + "&configDetail=*" + MARKER + "*")).doesNotContain(NAME);
+        assertThat(http.get(search).ok()).contains(CIPHERTEXT).doesNotContain(MARKER);
+        assertThat(http.get(search + "&configDetail=*" + MARKER + "*").ok()).doesNotContain(NAME);
     }
 
     @Test
@@ -192,11 +189,10 @@ class EncryptedEntriesTest {
         publish(NAME, PLAIN);
         String watched = String.join("%02", NAME, "G", ConfigOperator.md5(text(NAME)), namespace) + "%01";
 
-        var poll = CompletableFuture.supplyAsync(
-                () -> http.anonymous(Administrator.request(server.url("/v1/cs/configs/listener"))
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .header("Long-Pulling-Timeout", "30000")
-                        .POST(HttpRequest.BodyPublishers.ofString("Listening-Configs=" + watched))));
+        var poll = CompletableFuture.supplyAsync(() -> server.http()
+                .header("Long-Pulling-Timeout", "30000")
+                .body(Http.FORM, "Listening-Configs=" + watched)
+                .post("/v1/cs/configs/listener"));
 
         Await.until(
                 "a listener that is up to date",
@@ -239,7 +235,8 @@ class EncryptedEntriesTest {
         assertThat(stored(NAME)).isEqualTo(first);
 
         publish(NAME, "third");
-        http.send("POST", HISTORY + "/rewind", "namespaceId", namespace, "atMillis", then);
+        http.post(HISTORY + "/rewind", "namespaceId", namespace, "atMillis", then)
+                .ok();
         assertThat(stored(NAME)).isEqualTo(first);
     }
 
@@ -273,16 +270,12 @@ class EncryptedEntriesTest {
         publish(NAME, PLAIN);
         List<String> original = stored(NAME);
         String source = namespace;
-        byte[] zip = HttpClient.newHttpClient()
-                .send(
-                        Administrator.request(server.url(ENTRY + "/export?namespaceId=" + source))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofByteArray())
-                .body();
+        byte[] zip = server.http().get(ENTRY + "/export?namespaceId=" + source).bytes();
         chooseNamespace();
 
         publish(NAME, PLAIN);
-        assertThat(http.send("GET", ENTRY + "/compare", "namespaceId", source, "otherNamespaceId", namespace))
+        assertThat(http.get(ENTRY + "/compare", "namespaceId", source, "otherNamespaceId", namespace)
+                        .ok())
                 .contains("\"equal\":1");
         publish(NAME, "another");
         assertThat(upload("/import/preview?", "application/zip", zip).body()).contains("[\"content\"]", PLAIN);
@@ -301,14 +294,12 @@ class EncryptedEntriesTest {
                         Administrator.PASSWORD)
                 .ends(0);
 
-        AdminHttp target = new AdminHttp(shared);
-        assertThat(target.send("GET", about(ENTRY, NAME)))
-                .contains(stored(NAME))
-                .doesNotContain("decrypted");
-        String nid = data(target.exchange("GET", about(HISTORY + "/list", NAME)))
+        Http target = shared.http();
+        assertThat(target.get(about(ENTRY, NAME)).ok()).contains(stored(NAME)).doesNotContain("decrypted");
+        String nid = data(target.get(about(HISTORY + "/list", NAME)))
                 .at("/pageItems/0/id")
                 .asString();
-        assertThat(target.send("GET", about(HISTORY, NAME) + "&nid=" + nid)).contains(CIPHERTEXT, KEY);
+        assertThat(target.get(about(HISTORY, NAME) + "&nid=" + nid).ok()).contains(CIPHERTEXT, KEY);
     }
 
     private int copy(String from, String to) {
@@ -317,10 +308,8 @@ class EncryptedEntriesTest {
                 .statusCode();
     }
 
-    private HttpResponse<String> upload(String path, String type, byte[] body) {
-        return http.anonymous(Administrator.request(server.url(ENTRY + path + "namespaceId=" + namespace))
-                .header("Content-Type", type)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+    private Response upload(String path, String type, byte[] body) {
+        return server.http().body(type, body).post(ENTRY + path + "namespaceId=" + namespace);
     }
 
     private void publish(String dataId, String text) {
@@ -328,7 +317,7 @@ class EncryptedEntriesTest {
     }
 
     private String text(String dataId) {
-        return http.send("GET", about("/v1/cs/configs", dataId));
+        return http.get(about("/v1/cs/configs", dataId)).ok();
     }
 
     /** Returns text and key. */
@@ -343,12 +332,12 @@ class EncryptedEntriesTest {
     }
 
     private JsonNode call(String method, String path, String dataId, Object... parameters) {
-        HttpResponse<String> answer = send(method, path, dataId, parameters);
+        Response answer = send(method, path, dataId, parameters);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return data(answer);
     }
 
-    private HttpResponse<String> send(String method, String path, String dataId, Object... parameters) {
+    private Response send(String method, String path, String dataId, Object... parameters) {
         var names = Stream.of("namespaceId", namespace, "groupName", "G", "dataId", dataId);
         return http.exchange(
                 method, path, Stream.concat(names, Stream.of(parameters)).toArray());
@@ -358,7 +347,7 @@ class EncryptedEntriesTest {
         return path + "?namespaceId=" + namespace + "&groupName=G&dataId=" + dataId;
     }
 
-    private static JsonNode data(HttpResponse<String> answer) {
+    private static JsonNode data(Response answer) {
         return JsonMapper.shared().readTree(answer.body()).path("data");
     }
 }

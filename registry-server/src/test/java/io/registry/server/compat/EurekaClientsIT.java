@@ -8,9 +8,6 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +33,6 @@ class EurekaClientsIT {
             "preserved.heart.beat.timeout":"999999999999999","preserved.ip.delete.timeout":"999999999999999"\
             """;
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final TestServer server;
     private final String namespace = Unique.name("eureka");
 
@@ -167,12 +163,6 @@ class EurekaClientsIT {
     }
 
     private int status(String method, String path, String json) {
-        HttpRequest request = HttpRequest.newBuilder(server.url(path))
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(json))
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .join()
-                .statusCode();
+        return server.http().anonymous().json(json).exchange(method, path).statusCode();
     }
 }

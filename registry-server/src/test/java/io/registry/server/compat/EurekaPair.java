@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.eureka.DeltaFollower;
 import io.registry.server.http.RecordJson;
 import io.registry.server.testkit.Await;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +27,6 @@ final class EurekaPair {
     private static final Pattern NOT_COMPARED = Pattern.compile(
             "/(registration|lastRenewal|eviction|serviceUp|lastUpdated)Timestamp=|/actionType=|^/metadata/@class=");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final String eureka;
     private final String ours;
     private final List<String> calls = new ArrayList<>();
@@ -154,18 +150,17 @@ final class EurekaPair {
 
     /** Returns the body, or an object with the status of an error. */
     private JsonNode get(String url) {
-        HttpResponse<String> response = send("GET", url, "application/json", "");
+        Response response = send("GET", url, "application/json", "");
         return response.statusCode() == 200
                 ? RecordJson.MAPPER.readTree(response.body())
                 : RecordJson.MAPPER.createObjectNode().put("status", response.statusCode());
     }
 
-    private HttpResponse<String> send(String method, String url, String type, String body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .headers("Accept", "application/json", "Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
+    private Response send(String method, String url, String type, String body) {
+        return Http.at(url)
+                .header("Accept", "application/json")
+                .body(type, body)
                 .timeout(SOON)
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+                .exchange(method, "");
     }
 }

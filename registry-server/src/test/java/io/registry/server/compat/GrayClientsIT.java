@@ -3,20 +3,17 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +44,6 @@ class GrayClientsIT {
     }
 
     private final TestCluster cluster = TestCluster.fork(3);
-    private final HttpClient http = HttpClient.newHttpClient();
     private final List<Client> clients = new ArrayList<>();
     private String plain = "greeting=first";
 
@@ -142,18 +138,18 @@ class GrayClientsIT {
     private void promoteWhile(String text, List<Client> inside, BiConsumer<TestServer, Runnable> beginning) {
         TestServer leader = leader();
         TestServer follower = without(cluster.nodes(), List.of(leader)).get(0);
-        HttpRequest promotion = Administrator.request(follower.url(GRAY + "/promote?dataId=" + DATA_ID + "&groupName="
-                        + GROUP + "&grayName=some&casMd5=" + ConfigOperator.md5(plain) + "&grayMd5="
-                        + ConfigOperator.md5(text)))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
+        String path = GRAY + "/promote?dataId=" + DATA_ID + "&groupName="
+                + GROUP + "&grayName=some&casMd5=" + ConfigOperator.md5(plain) + "&grayMd5="
+                + ConfigOperator.md5(text);
+        Supplier<CompletableFuture<Integer>> promotion =
+                () -> follower.http().start("POST", path).thenApply(Response::statusCode);
         List<CompletableFuture<Integer>> sent = new ArrayList<>();
 
-        beginning.accept(leader, () -> sent.add(status(promotion)));
+        beginning.accept(leader, () -> sent.add(promotion.get()));
         leader.kill();
 
         assertThat(sent.get(0).join()).isIn(200, 503);
-        Await.until("promoted", SETTLED, () -> status(promotion).join() == 200);
+        Await.until("promoted", SETTLED, () -> promotion.get().join() == 200);
         plain = text;
         without(clients, inside).forEach(client -> client.due().add(text));
         cluster.heal();
@@ -162,10 +158,6 @@ class GrayClientsIT {
             assertThat(read(member, GRAY, "consistent", true)).isEmpty();
             assertThat(read(member, ENTRY).path("content").asString()).isEqualTo(text);
         }
-    }
-
-    private CompletableFuture<Integer> status(HttpRequest request) {
-        return http.sendAsync(request, HttpResponse.BodyHandlers.discarding()).thenApply(HttpResponse::statusCode);
     }
 
     /** Waits until every client has had its callbacks, and listens again with the text that is due to it. */
@@ -221,7 +213,9 @@ class GrayClientsIT {
 
     private TestServer leader() {
         return cluster.nodes().stream()
-                .filter(member -> json(new AdminHttp(member).send("GET", "/v3/admin/core/cluster/member"))
+                .filter(member -> json(member.http()
+                                .get("/v3/admin/core/cluster/member")
+                                .ok())
                         .valueStream()
                         .anyMatch(row -> row.path("leader").asBoolean()
                                 && row.path("address").asString().equals(member.address())))
@@ -232,20 +226,19 @@ class GrayClientsIT {
     private long requests(String type) {
         String series = "registry_grpc_requests_total{type=\"" + type + "\"}";
         return cluster.nodes().stream()
-                .flatMap(member -> new AdminHttp(member)
-                        .send("GET", "/actuator/prometheus")
-                        .lines())
+                .flatMap(
+                        member -> member.http().get("/actuator/prometheus").ok().lines())
                 .filter(line -> line.startsWith(series))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(series.length())))
                 .sum();
     }
 
     private void write(String method, String path, Object... parameters) {
-        new AdminHttp(cluster.node(1)).send(method, path, ofEntry(parameters));
+        cluster.node(1).http().exchange(method, path, ofEntry(parameters)).ok();
     }
 
     private static JsonNode read(TestServer member, String path, Object... parameters) {
-        return json(new AdminHttp(member).send("GET", path, ofEntry(parameters)));
+        return json(member.http().get(path, ofEntry(parameters)).ok());
     }
 
     private static Object[] ofEntry(Object... parameters) {

@@ -8,10 +8,6 @@ import io.registry.server.console.AdminApi;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +44,6 @@ abstract class RestartContract {
     private static final Host HOST = Host.of("10.1.1.1", 8080).with(Map.of("k", "v"));
     private static final Host OTHER = Host.of("10.1.1.2", 8080);
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private final Set<ClientVersion> versions;
     private final Map<ClientVersion, NacosClient> providers = new EnumMap<>(ClientVersion.class);
     private final Map<ClientVersion, NacosClient> consumers = new EnumMap<>(ClientVersion.class);
@@ -189,9 +184,9 @@ abstract class RestartContract {
     }
 
     private String list(String service) {
-        URI uri = server.url("/v1/ns/instance/list?groupName=" + GROUP + "&serviceName=" + service);
-        return http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
-                .join()
+        return server.http()
+                .anonymous()
+                .get("/v1/ns/instance/list?groupName=" + GROUP + "&serviceName=" + service)
                 .body();
     }
 

@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.http.RecordJson;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +30,6 @@ class SecuredClientsIT {
     private static final String SHORT_LIFE = "--registry.access.session-life=60s";
 
     private static final Duration LONG = Duration.ofMinutes(Long.getLong("tests.token.minutes", 10));
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @SuppressWarnings("NullAway.Init")
     private static TestServer server;
@@ -203,12 +198,6 @@ class SecuredClientsIT {
     }
 
     private static String administer(String method, String pathAndQuery) {
-        HttpRequest request = Administrator.request(server.url(pathAndQuery))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        HttpResponse<String> answer =
-                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        return server.http().exchange(method, pathAndQuery).ok();
     }
 }

@@ -2,14 +2,8 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -74,14 +68,10 @@ class SpringCloudIT {
     }
 
     private static void publish(TestServer server, String text) {
-        HttpRequest request = Administrator.request(server.url("/v1/cs/configs?dataId=greeter.properties"
-                        + "&group=DEFAULT_GROUP&content=" + URLEncoder.encode(text, StandardCharsets.UTF_8)))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient()
-                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join();
-        assertThat(answer.body()).isEqualTo("true");
+        assertThat(server.http()
+                        .post("/v1/cs/configs?dataId=greeter.properties&group=DEFAULT_GROUP", "content", text)
+                        .body())
+                .isEqualTo("true");
     }
 
     private DrivenProcess startProvider(TestServer server) {

@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +20,6 @@ abstract class VersionedClients {
     static final String GROUP = "shop";
 
     private static final AtomicInteger SERVICES = new AtomicInteger();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final ClientVersion version;
     private NacosClient provider;
@@ -79,14 +74,9 @@ abstract class VersionedClients {
                         .append(key)
                         .append('=')
                         .append(value));
-        URI uri = server().url("/v1/ns/instance?serviceName=%s&groupName=%s&ip=%s&port=%d&healthy=%s&metadata=%s"
-                .formatted(service, GROUP, host.ip(), host.port(), host.healthy(), metadata));
-        HttpRequest request = HttpRequest.newBuilder(uri)
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build();
-        HttpResponse<String> response =
-                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-        assertThat(response.body()).isEqualTo("ok");
+        String path = "/v1/ns/instance?serviceName=%s&groupName=%s&ip=%s&port=%d&healthy=%s&metadata=%s"
+                .formatted(service, GROUP, host.ip(), host.port(), host.healthy(), metadata);
+        assertThat(server().http().anonymous().post(path).body()).isEqualTo("ok");
     }
 
     static void awaitEvents(NacosClient client, String name, int count) {

@@ -1,15 +1,11 @@
 package io.registry.server.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,46 +20,37 @@ import tools.jackson.databind.json.JsonMapper;
 public record AdminApi(TestServer server, String authorization) {
     static final Duration WAIT = Duration.ofSeconds(30);
     private static final JsonMapper JSON = new JsonMapper();
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     public static AdminApi of(TestServer server) {
         AdminApi basic = new AdminApi(server, Administrator.AUTHORIZATION);
         // A cluster creates its administrator and its token key in the background.
-        String login = "auth/user/login?username=nacos&password=" + encode(Administrator.PASSWORD);
+        String login = "auth/user/login?username=nacos&password=" + Http.encode(Administrator.PASSWORD);
         Await.until(
                 "the administrator", WAIT, () -> basic.exchange("POST", login).statusCode() == 200);
         return basic.as("nacos", Administrator.PASSWORD);
     }
 
     AdminApi as(String user, String password) {
-        HttpResponse<String> login =
-                exchange("POST", "auth/user/login?username=" + user + "&password=" + encode(password));
-        return new AdminApi(server, login.headers().firstValue("Authorization").orElseThrow());
+        return new AdminApi(server, "Bearer " + server.http().login(user, password));
     }
 
     /** Creates a user whose role and password equal its name, with the right to discover a resource. */
     AdminApi reader(String name, String resource) {
-        call("POST", "auth/user?username=" + name + "&password=" + name);
-        call("POST", "auth/role?username=" + name + "&role=" + name);
-        call("POST", "auth/permission?action=r&role=" + name + "&resource=" + resource);
+        http().newUser(name, resource, "r");
         return as(name, name);
     }
 
     static String encode(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
+        return Http.encode(text);
     }
 
-    public HttpResponse<String> exchange(String method, String path) {
-        return HTTP.sendAsync(request(method, path), HttpResponse.BodyHandlers.ofString())
-                .join();
+    public Response exchange(String method, String path) {
+        return http().exchange(method, resolve(path));
     }
 
     /** Returns the envelope of a call that must succeed. */
     public JsonNode call(String method, String path) {
-        HttpResponse<String> response = exchange(method, path);
-        assertThat(response.statusCode()).as("%s: %s", path, response.body()).isEqualTo(200);
-        return JSON.readTree(response.body());
+        return exchange(method, path).expect(200).json();
     }
 
     public JsonNode get(String path) {
@@ -97,22 +84,24 @@ public record AdminApi(TestServer server, String authorization) {
 
     static String watchPath(String... calls) {
         return Stream.of(calls)
-                .map(call -> "call=" + encode("/v3/" + call))
+                .map(call -> "call=" + Http.encode("/v3/" + call))
                 .collect(Collectors.joining("&", "admin/core/watch?", ""));
     }
 
     Lines watch(String... calls) {
         Lines lines = new Lines();
         var unused =
-                HTTP.sendAsync(request("GET", watchPath(calls)), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
+                http().stream("GET", resolve(watchPath(calls)), HttpResponse.BodyHandlers.fromLineSubscriber(lines));
         return lines;
     }
 
-    private HttpRequest request(String method, String path) {
-        return HttpRequest.newBuilder(server.url("/v3/" + path).normalize())
-                .header("Authorization", authorization)
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
+    Http http() {
+        return server.http().header("Authorization", authorization);
+    }
+
+    /** A path may leave {@code /v3/} by {@code ../}. */
+    private static String resolve(String path) {
+        return path.startsWith("../") ? path.substring(2) : "/v3/" + path;
     }
 
     /** What a change stream has sent. */

@@ -2,10 +2,9 @@ package io.registry.server.console;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +48,6 @@ class ChangeStreamsTest {
     }
 
     private static AdminApi byPassword(TestServer server, String user, String password) {
-        byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-        return new AdminApi(server, "Basic " + Base64.getEncoder().encodeToString(pair));
+        return new AdminApi(server, Http.basic(user, password));
     }
 }

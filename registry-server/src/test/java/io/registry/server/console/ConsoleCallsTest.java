@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -356,7 +357,7 @@ class ConsoleCallsTest implements NamingCallsContract {
     @Test
     void extendingTheDrainOfAClientKeepsItsAddresses() {
         here.register("kept", "127.7.0.1", "");
-        String drain = "admin/ns/drain?clientId=" + AdminApi.encode("127.7.0.1:80#true");
+        String drain = "admin/ns/drain?clientId=" + Http.encode("127.7.0.1:80#true");
         here.call("PUT", drain + "&expiresAfterSeconds=600");
         here.remove("kept", "127.7.0.1");
         here.call("PUT", drain);
@@ -386,7 +387,7 @@ class ConsoleCallsTest implements NamingCallsContract {
         "admin/core/watch?call=/v3/auth/key&timeoutSeconds=-1,timeoutSeconds"
     })
     void badInputNamesItsParameter(String path, String parameter) {
-        HttpResponse<String> response = here.exchange("GET", path);
+        Response response = here.exchange("GET", path);
 
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains("'" + parameter + "'");

@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.SelectOption;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class ConsoleIT extends BrowserSuite {
         cluster = closedAfterAll(TestCluster.start(3, "--registry.access.mode=report"));
         cluster.nodes().forEach(AdminApi::of);
         api = AdminApi.of(cluster.node(1));
-        api.call("POST", "admin/cs/config?type=yaml&appName=orders&" + ENTRY + "&content=" + AdminApi.encode(TEXT));
+        api.call("POST", "admin/cs/config?type=yaml&appName=orders&" + ENTRY + "&content=" + Http.encode(TEXT));
         for (int i = 1; i <= 5; i++) {
             Application host = application("shop", "127.0.1." + i);
             for (String service : List.of("orders", "payments", "inventory", "shipping", "invoices", "mailer")
@@ -264,7 +265,7 @@ class ConsoleIT extends BrowserSuite {
     @Test
     void markupStaysText() {
         String name = "<img/src=x/onerror=alert(1)>'$(false)&#?%";
-        api.register(AdminApi.encode(name), "127.0.3.1", "");
+        api.register(Http.encode(name), "127.0.3.1", "");
         Page page = tab.go("history?search=onerror").seesRow("127.0.3.1", name).page();
         tab.click("onerror");
         assertThat(page.locator("h1")).hasText(name);

@@ -11,6 +11,7 @@ import io.registry.api.model.Config;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -338,7 +339,7 @@ class EditorIT extends BrowserSuite {
     @Test
     void markupStaysText() {
         String markup = "<img src=x onerror=alert(1)>";
-        String encoded = AdminApi.encode(markup);
+        String encoded = Http.encode(markup);
         entries.publish(
                 NAMESPACE,
                 GROUP + "/markup.html",
@@ -436,8 +437,8 @@ class EditorIT extends BrowserSuite {
     }
 
     private void store(String dataId, String text) {
-        byte[] form = (key(dataId) + "&content=" + AdminApi.encode(text)).getBytes(StandardCharsets.UTF_8);
-        Entries.succeeded(entries.send("", "application/x-www-form-urlencoded", form));
+        byte[] form = (key(dataId) + "&content=" + Http.encode(text)).getBytes(StandardCharsets.UTF_8);
+        entries.send("", "application/x-www-form-urlencoded", form).ok();
     }
 
     private String stored(String dataId, String field) {

@@ -1,23 +1,18 @@
 package io.registry.server.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Calls below {@code /v3/admin/cs/config}, with archives and JSON as bodies. */
 record Entries(AdminApi api) {
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     /** Ten entries, exported by Nacos. */
     static byte[] nacosExport() throws IOException {
@@ -40,7 +35,7 @@ record Entries(AdminApi api) {
 
     /** {@code name} is {@code group/dataId}. */
     void publish(String namespace, String name, String text, String more) {
-        api.call("POST", entry(namespace, name) + "&content=" + AdminApi.encode(text) + more);
+        api.call("POST", entry(namespace, name) + "&content=" + Http.encode(text) + more);
     }
 
     String field(String namespace, String name, String field) {
@@ -58,34 +53,14 @@ record Entries(AdminApi api) {
     }
 
     JsonNode upload(String path, byte[] zip) {
-        return JsonMapper.shared()
-                .readTree(succeeded(send(path, "application/zip", zip)))
-                .required("data");
+        return send(path, "application/zip", zip).data();
     }
 
     byte[] export(String query) {
-        return succeeded(send(request("/export?" + query)));
+        return api.http().get("/v3/admin/cs/config/export?" + query).expect(200).bytes();
     }
 
-    HttpResponse<byte[]> send(String path, String type, byte[] body) {
-        return send(request(path).header("Content-Type", type).POST(HttpRequest.BodyPublishers.ofByteArray(body)));
-    }
-
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(api.server().url("/v3/admin/cs/config" + path))
-                .version(HttpClient.Version.HTTP_1_1)
-                .header("Authorization", api.authorization());
-    }
-
-    private static HttpResponse<byte[]> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                .join();
-    }
-
-    static byte[] succeeded(HttpResponse<byte[]> response) {
-        assertThat(response.statusCode())
-                .as(() -> new String(response.body(), StandardCharsets.UTF_8))
-                .isEqualTo(200);
-        return response.body();
+    Response send(String path, String type, byte[] body) {
+        return api.http().body(type, body).post("/v3/admin/cs/config" + path);
     }
 }

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.FilePayload;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -194,10 +195,7 @@ class EntriesIT extends BrowserSuite {
         api.reader("team", "team:*:config/*");
         api.call("POST", "auth/permission?action=w&role=team&resource=team:*:config/*");
         entries.publish(
-                "team",
-                "G/kept",
-                "other",
-                "&desc=" + AdminApi.encode(MARKUP) + "&configTags=" + AdminApi.encode(MARKUP));
+                "team", "G/kept", "other", "&desc=" + Http.encode(MARKUP) + "&configTags=" + Http.encode(MARKUP));
         try (Tab own = chromium.open(api.server(), "en", "import?namespaceId=team")) {
             own.logIn("team", "team");
             upload(

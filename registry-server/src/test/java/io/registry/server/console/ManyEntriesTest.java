@@ -2,9 +2,9 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
@@ -132,10 +132,10 @@ class ManyEntriesTest {
         byte[] untidy = Entries.zip("G/c", "c", "loose", "x");
         String path = "/import?namespaceId=strict&strict=";
 
-        HttpResponse<byte[]> refused = entries.send(path + "true", "application/zip", conflicting);
+        Response refused = entries.send(path + "true", "application/zip", conflicting);
 
         assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).asString(StandardCharsets.UTF_8).contains("such as G/a; written: 0");
+        assertThat(refused.body()).contains("such as G/a; written: 0");
         assertThat(entries.send(path + "true", "application/zip", untidy).statusCode())
                 .isEqualTo(400);
         assertThat(entries.upload(path + "false", conflicting).path("failData")).hasSize(1);
@@ -175,9 +175,7 @@ class ManyEntriesTest {
         String body = "[{\"configId\":%s,\"targetGroupName\":\"H\"},{\"configId\":%s}]"
                 .formatted(entries.field("source", "G/a", "id"), entries.field("source", "G/b", "id"));
 
-        JsonNode preview = JsonMapper.shared()
-                .readTree(Entries.succeeded(previewClone(api, "target", body)))
-                .path("data");
+        JsonNode preview = previewClone(api, "target", body).data();
 
         assertThat(preview.path("changed").findValuesAsString("groupName")).containsExactly("H");
         assertThat(preview.path("added").findValuesAsString("dataId")).containsExactly("b");
@@ -186,12 +184,12 @@ class ManyEntriesTest {
 
     @Test
     void aMissingFieldIsNotBlamedOnTheTypeOfTheBody() {
-        assertThat(new String(previewClone(api, "target", "[{}]").body(), StandardCharsets.UTF_8))
+        assertThat(previewClone(api, "target", "[{}]").body())
                 .contains("body[0].configId: absent")
                 .doesNotContain("was not read");
     }
 
-    private static HttpResponse<byte[]> previewClone(AdminApi user, String namespace, String body) {
+    private static Response previewClone(AdminApi user, String namespace, String body) {
         return new Entries(user)
                 .send(
                         "/clone/preview?namespaceId=" + namespace,
@@ -238,7 +236,7 @@ class ManyEntriesTest {
         byte[] guess = Entries.zip("G/a", "secret");
         Function<String, String> cloneOf =
                 namespace -> "[{\"configId\":" + entries.field(namespace, "G/a", "id") + "}]";
-        Function<String, List<Integer>> statuses = other -> Stream.<HttpResponse<?>>of(
+        Function<String, List<Integer>> statuses = other -> Stream.of(
                         narrow.exchange("GET", CONFIG + "/compare?namespaceId=own&otherNamespaceId=" + other),
                         narrow.exchange("GET", CONFIG + "/compare?otherNamespaceId=own&namespaceId=" + other),
                         narrow.exchange("GET", CONFIG + "/batches?namespaceId=" + other),
@@ -246,7 +244,7 @@ class ManyEntriesTest {
                                 .send("/import/preview?namespaceId=own&namespace=" + other, "application/zip", guess),
                         previewClone(narrow, other, cloneOf.apply("own")),
                         previewClone(narrow, "own", cloneOf.apply(other)))
-                .map(HttpResponse::statusCode)
+                .map(Response::statusCode)
                 .toList();
 
         assertThat(statuses.apply("part")).containsOnly(403);
@@ -264,7 +262,7 @@ class ManyEntriesTest {
         "batches?fromEntry=a,fromEntry"
     })
     void badInputNamesItsParameter(String path, String parameter) {
-        HttpResponse<String> response = api.exchange("GET", CONFIG + "/" + path);
+        Response response = api.exchange("GET", CONFIG + "/" + path);
 
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains(parameter);

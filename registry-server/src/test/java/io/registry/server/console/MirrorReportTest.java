@@ -12,9 +12,6 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.nacos.Application;
 import io.registry.server.testkit.nacos.Nacos;
 import io.registry.server.testkit.nacos.StandIn;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -374,13 +371,11 @@ class MirrorReportTest {
         String instance = """
                 {"instance":{"instanceId":"till-1","app":"TILL","hostName":"127.0.5.1","ipAddr":"127.0.5.1",
                 "vipAddress":"till","port":{"$":80,"@enabled":"true"}}}""";
-        HttpRequest request = HttpRequest.newBuilder(there.server().url("/eureka/ns/named/DEFAULT_GROUP/apps/TILL"))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(instance))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                        .join()
+        assertThat(there.server()
+                        .http()
+                        .anonymous()
+                        .json(instance)
+                        .post("/eureka/ns/named/DEFAULT_GROUP/apps/TILL")
                         .statusCode())
                 .isEqualTo(204);
         String till = "admin/ns/catalog/service?namespaceId=named&serviceName=till";

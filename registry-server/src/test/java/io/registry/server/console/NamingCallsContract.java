@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -129,7 +127,7 @@ interface NamingCallsContract {
             here().call(
                             "PUT",
                             "admin/ns/cluster?clusterName=web&checkPort=80&useInstancePort4Check=true&" + service
-                                    + "&healthChecker=" + AdminApi.encode("{\"type\":\"HTTP\",\"path\":\"/\"}"));
+                                    + "&healthChecker=" + Http.encode("{\"type\":\"HTTP\",\"path\":\"/\"}"));
             here().call("POST", instance + "&ip=127.7.3.1&clusterName=web");
             here().call("POST", instance + "&ip=127.7.3.2");
             here().call("POST", instance.replace("=db", "=open") + "&ip=127.7.3.1");
@@ -211,15 +209,10 @@ interface NamingCallsContract {
 
     /** Subscribes to {@code ledger} as a Nacos 1.x client does. */
     private static void poll(AdminApi api, DatagramSocket pushes, String application) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(api.server()
-                        .url("/v1/ns/instance/list?namespaceId=polled&serviceName=ledger&app=" + application
-                                + "&udpPort=" + pushes.getLocalPort()))
-                .header("User-Agent", "Nacos-Java-Client:v1.4.8")
-                .header("Authorization", api.authorization())
-                .version(HttpClient.Version.HTTP_1_1)
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.discarding())
+        assertThat(api.http()
+                        .header("User-Agent", "Nacos-Java-Client:v1.4.8")
+                        .get("/v1/ns/instance/list?namespaceId=polled&serviceName=ledger&app=" + application
+                                + "&udpPort=" + pushes.getLocalPort())
                         .statusCode())
                 .isEqualTo(200);
     }

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
-import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +41,7 @@ class DnsRecipesIT {
     private static final int MANY = 120;
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     private final int port = Ports.free();
     private final List<HttpServer> backends = new ArrayList<>();
@@ -55,7 +53,7 @@ class DnsRecipesIT {
     @BeforeAll
     static void start() {
         server = TestServer.fork("--registry.dns.port=" + DNS_PORT, "--registry.dns.ttl=1s");
-        http = new AdminHttp(server);
+        http = server.http();
         for (int i = 1; i <= MANY; i++) {
             register("dev", "many", "127.0.1." + i, 80, 1);
         }
@@ -169,7 +167,8 @@ class DnsRecipesIT {
         Await.until(
                 "the problem",
                 PATIENCE,
-                () -> http.send("GET", "/v3/admin/core/state/problems")
+                () -> http.get("/v3/admin/core/state/problems")
+                        .ok()
                         .contains("2 services have the DNS name pay-api.registry.internal"));
     }
 
@@ -184,10 +183,10 @@ class DnsRecipesIT {
                 PATIENCE,
                 () -> Collections.frequency(calls(), two) > 2 * Collections.frequency(calls(), one));
 
-        http.send("PUT", "/v3/admin/ns/drain", "ip", two);
+        http.put("/v3/admin/ns/drain", "ip", two).ok();
         awaitCalled(one);
 
-        http.send("DELETE", "/v3/admin/ns/drain", "ip", two);
+        http.delete("/v3/admin/ns/drain", "ip", two).ok();
         awaitCalled(one, two);
     }
 
@@ -259,16 +258,14 @@ class DnsRecipesIT {
                 {"instance": {"app": "%s", "vipAddress": "%1$s", "hostName": "3f2a9c1b7d10", "ipAddr": "%s",
                  "port": {"$": %d, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}}
                 """.formatted(service, ip, port);
-        HttpRequest.Builder request = Administrator.request(server.url("/eureka/apps/" + service))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json));
-        assertThat(http.anonymous(request).statusCode()).isEqualTo(204);
+        assertThat(server.http().json(json).post("/eureka/apps/" + service).statusCode())
+                .isEqualTo(204);
     }
 
     private static void register(String namespace, String service, String ip, int port, int weight) {
         String form = "ephemeral=false&namespaceId=%s&serviceName=%s&ip=%s&port=%d&weight=%d"
                 .formatted(namespace, service, ip, port, weight);
-        assertThat(http.post("/v1/ns/instance", form).body()).isEqualTo("ok");
+        assertThat(http.body(Http.FORM, form).post("/v1/ns/instance").body()).isEqualTo("ok");
     }
 
     private void awaitCalled(String... ips) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -39,17 +39,18 @@ class DnsWireTest {
                 "--registry.dns.namespaces=dev",
                 "--registry.dns.domain=nacos",
                 "--registry.dns.ttl=7s")) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             for (String namespace : List.of("public", "dev")) {
                 String form = "serviceName=orders&ip=127.0.0.7&port=80&ephemeral=false&namespaceId=" + namespace;
-                assertThat(http.post("/v1/ns/instance", form).body()).isEqualTo("ok");
+                assertThat(http.body(Http.FORM, form).post("/v1/ns/instance").body())
+                        .isEqualTo("ok");
             }
 
             assertThat(ask("orders.default-group.dev.nacos.").getSection(Section.ANSWER))
                     .extracting(Record::getTTL, Record::rdataToString)
                     .containsExactly(tuple(7L, "127.0.0.7"));
             assertThat(ask("orders.nacos.").getRcode()).isEqualTo(Rcode.NXDOMAIN);
-            assertThat(http.send("GET", "/actuator/prometheus").lines())
+            assertThat(http.get("/actuator/prometheus").ok().lines())
                     .contains(
                             "registry_dns_queries_total{result=\"answer\",type=\"A\"} 1.0",
                             "registry_dns_queries_total{result=\"nxdomain\",type=\"A\"} 1.0",

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.http.RecordJson;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,8 +21,6 @@ class EurekaClusterTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final List<Integer> PORTS =
             IntStream.rangeClosed(1, 12).boxed().toList();
-
-    private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
     void leasesAndOverridesWorkThroughEveryMemberAndOutlastOne() {
@@ -121,12 +117,11 @@ class EurekaClusterTest {
         return send(member, method, "/ORDERS/i" + number + rest, "").statusCode();
     }
 
-    private HttpResponse<String> send(TestServer member, String method, String path, String body) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + member.address() + "/eureka/apps" + path))
-                .headers("Accept", "application/json", "Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
+    private Response send(TestServer member, String method, String path, String body) {
+        return Http.at("http://" + member.address())
+                .header("Accept", "application/json")
+                .json(body)
                 .timeout(SOON)
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+                .exchange(method, "/eureka/apps" + path);
     }
 }

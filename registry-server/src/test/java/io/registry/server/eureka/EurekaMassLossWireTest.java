@@ -2,14 +2,12 @@ package io.registry.server.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -26,14 +24,14 @@ class EurekaMassLossWireTest {
     private static final Pattern STATUS = Pattern.compile("\"status\":\"(\\w+)\"");
     private static final int INSTANCES = 12;
 
-    private final AdminHttp http;
+    private final Http http;
     private final String service = Unique.name("expired").toLowerCase(Locale.ROOT);
     private final String application = "/eureka/apps/" + service.toUpperCase(Locale.ROOT);
     private final TestServer server;
 
     EurekaMassLossWireTest(TestServer server) {
         this.server = server;
-        this.http = new AdminHttp(server);
+        this.http = server.http();
     }
 
     @Test
@@ -45,7 +43,8 @@ class EurekaMassLossWireTest {
         Await.until(
                 "all leases have expired",
                 SOON,
-                () -> http.send("GET", "/v3/admin/ns/hold/list", "serviceName", service)
+                () -> http.get("/v3/admin/ns/hold/list", "serviceName", service)
+                        .ok()
                         .contains("\"held\":" + INSTANCES));
         Await.until("all are UP", SOON, () -> count("UP") == INSTANCES);
 
@@ -53,7 +52,7 @@ class EurekaMassLossWireTest {
         assertThat(send("DELETE", application + "/i2", "").statusCode()).isEqualTo(200);
         Await.until("one is DOWN and one is gone", SOON, () -> count("DOWN") == 1 && count("UP") == INSTANCES - 2);
 
-        assertThat(http.send("DELETE", "/v3/admin/ns/hold", "serviceName", service))
+        assertThat(http.delete("/v3/admin/ns/hold", "serviceName", service).ok())
                 .contains("\"code\":0");
         Await.until("none is UP", SOON, () -> count("UP") == 0);
     }
@@ -73,13 +72,8 @@ class EurekaMassLossWireTest {
                 .count();
     }
 
-    private HttpResponse<String> send(String method, String path, String body) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + server.address() + path))
-                .header("Accept", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body));
-        if (!body.isEmpty()) {
-            request.header("Content-Type", "application/json");
-        }
-        return http.anonymous(request);
+    private Response send(String method, String path, String body) {
+        Http eureka = Http.at("http://" + server.address()).header("Accept", "application/json");
+        return (body.isEmpty() ? eureka : eureka.json(body)).exchange(method, path);
     }
 }

@@ -6,21 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.http.RecordJson;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +42,7 @@ class EurekaWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String SCOPED = "/eureka/ns/dev/SHOP";
-    private static final String SHOP = basic("shop:password-of-shop");
+    private static final String SHOP = Http.basic("shop", "password-of-shop");
 
     /** The statuses in which we differ from Eureka on purpose; the recordings say why under {@code ours}. */
     private static final Map<String, Integer> OUR_STATUS =
@@ -57,12 +55,11 @@ class EurekaWireTest {
     private static final Pattern NOT_COMPARED = Pattern.compile(
             "(registration|lastRenewal|eviction|serviceUp|lastUpdated)Timestamp=|/actionType=|/metadata/@class=");
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Xml xml = new Xml();
     private final int extraPort = Ports.free();
     private final TestServer server =
             TestServer.start("--registry.access.mode=required", "--registry.eureka.port=" + extraPort);
+    private final Http http = server.http().to("http://" + server.address());
 
     @AfterAll
     void stop() {
@@ -92,7 +89,7 @@ class EurekaWireTest {
             }
             assertThat(actual.get()).as(id).isEqualTo(expected);
         });
-        assertThat(asAdministrator("GET", "/nacos/actuator/prometheus").body())
+        assertThat(http.get("/nacos/actuator/prometheus").ok())
                 .containsPattern("registry_eureka_requests_total\\{call=\"heartbeat\"} [1-9]")
                 .containsPattern("registry_eureka_rejections_total\\{reason=\"invalid\"} [1-9]")
                 .containsPattern("registry_eureka_cache_bytes [1-9]");
@@ -100,9 +97,10 @@ class EurekaWireTest {
 
     @Test
     void rightsApplyToTheStoredNameInEveryCallAndDenialsAreAudited() {
-        asAdministrator("POST", "/nacos/v3/auth/user?username=shop&password=password-of-shop");
-        asAdministrator("POST", "/nacos/v3/auth/role?username=shop&role=shops");
-        asAdministrator("POST", "/nacos/v3/auth/permission?role=shops&action=rw&resource=dev:SHOP:naming/Cart");
+        http.post("/nacos/v3/auth/user?username=shop&password=password-of-shop").expect(200);
+        http.post("/nacos/v3/auth/role?username=shop&role=shops").expect(200);
+        http.post("/nacos/v3/auth/permission?role=shops&action=rw&resource=dev:SHOP:naming/Cart")
+                .expect(200);
         assertThat(send("PUT", SCOPED + "/apps/CART/mine", SHOP, "").statusCode())
                 .isEqualTo(404);
         assertThat(register(SHOP, instance("Cart", "mine", "web-1", 80))).isEqualTo(204);
@@ -126,15 +124,16 @@ class EurekaWireTest {
                 "DELETE /apps/CART/twin/status",
                 "PUT /apps/CART/twin/metadata?a=b")) {
             String[] words = call.split(" ", 2);
-            HttpResponse<String> hidden = send(words[0], SCOPED + words[1], SHOP, "");
-            HttpResponse<String> absent = send(words[0], "/eureka/ns/dev/EMPTY" + words[1], SHOP, "");
+            Response hidden = send(words[0], SCOPED + words[1], SHOP, "");
+            Response absent = send(words[0], "/eureka/ns/dev/EMPTY" + words[1], SHOP, "");
             assertBare(hidden, 404);
             assertBare(absent, 404);
             assertThat(hidden.headers().allValues("Registry-Error"))
                     .as(call)
                     .isEqualTo(absent.headers().allValues("Registry-Error"));
         }
-        asAdministrator("POST", "/nacos/v3/auth/permission?role=shops&action=discover&resource=dev:SHOP:naming/Vault");
+        http.post("/nacos/v3/auth/permission?role=shops&action=discover&resource=dev:SHOP:naming/Vault")
+                .expect(200);
         assertBare(send("PUT", SCOPED + "/apps/VAULT/secret", SHOP, ""), 403);
         assertBare(send("DELETE", SCOPED + "/apps/VAULT/secret", SHOP, ""), 403);
         assertThat(register(SHOP, instance("cart", "new", "web-4", 80))).isEqualTo(403);
@@ -151,19 +150,18 @@ class EurekaWireTest {
     @Test
     void eachVipNeedsThePermissionToRegisterIt() {
         String apps = "/eureka/ns/dev/VIPS/apps/";
-        String team = basic("team:password-of-team");
-        asAdministrator("POST", "/nacos/v3/auth/user?username=team&password=password-of-team");
-        asAdministrator("POST", "/nacos/v3/auth/role?username=team&role=teams");
-        asAdministrator(
-                "POST", "/nacos/v3/auth/permission?role=teams&action=register&resource=dev:VIPS:naming/reports*");
+        String team = Http.basic("team", "password-of-team");
+        http.post("/nacos/v3/auth/user?username=team&password=password-of-team").expect(200);
+        http.post("/nacos/v3/auth/role?username=team&role=teams").expect(200);
+        http.post("/nacos/v3/auth/permission?role=teams&action=register&resource=dev:VIPS:naming/reports*")
+                .expect(200);
 
         for (ObjectNode foreign : List.of(
                 instance("reports", "a", "web-1", 80).put("vipAddress", "payments"),
                 instance("reports", "a", "web-1", 80).put("vipAddress", "reports, payments"),
                 instance("reports", "a", "web-1", 80).put("secureVipAddress", "payments"),
                 instance("reports,payments", "a", "web-1", 80).without("vipAddress"))) {
-            HttpResponse<String> response =
-                    send("POST", apps + foreign.get("app").asString(), team, EurekaMember.body(foreign));
+            Response response = send("POST", apps + foreign.get("app").asString(), team, EurekaMember.body(foreign));
             assertBare(response, 403);
             assertThat(response.headers().firstValue("Registry-Error").orElse(""))
                     .contains("vip: payments");
@@ -176,7 +174,7 @@ class EurekaWireTest {
 
     @Test
     void aWrongLoginIsAskedForAnother() {
-        HttpResponse<String> response = send("GET", "/eureka/apps/delta", basic("nobody:wrong"), "");
+        Response response = send("GET", "/eureka/apps/delta", Http.basic("nobody", "wrong"), "");
 
         assertBare(response, 401);
         assertThat(response.headers().allValues("WWW-Authenticate")).containsExactly("Basic realm=\"registry\"");
@@ -194,19 +192,17 @@ class EurekaWireTest {
 
     @Test
     void theExtraPortServesEurekaAndItsHealthAndNothingElse() {
-        String extra = "http://127.0.0.1:" + extraPort;
+        Http extra = http.to("http://127.0.0.1:" + extraPort);
 
         assertThat(Stream.of("/eureka/apps", "/nacos/v1/ns/service/list", "/eureka/../v1/ns/service/list")
-                        .map(path -> exchange(Administrator.request(URI.create(extra + path)))
-                                .statusCode()))
+                        .map(path -> extra.get(path).statusCode()))
                 .containsExactly(200, 404, 404);
         assertThat(Stream.of(
                                 "/actuator/health",
                                 "/actuator/health/readiness",
                                 "/actuator/prometheus",
                                 "/actuator/health/../prometheus")
-                        .map(path -> exchange(HttpRequest.newBuilder(URI.create(extra + path)))
-                                .statusCode()))
+                        .map(path -> extra.anonymous().get(path).statusCode()))
                 .containsExactly(200, 200, 404, 404);
     }
 
@@ -237,18 +233,18 @@ class EurekaWireTest {
         String query = call.path("query").properties().stream()
                 .map(each -> each.getKey() + "=" + each.getValue().asString())
                 .collect(Collectors.joining("&", "?", ""));
-        HttpRequest.Builder request = Administrator.request(uri(call.get("path").asString() + query))
-                .method(
-                        call.get("method").asString(),
-                        HttpRequest.BodyPublishers.ofString(
-                                call.path("request_body").asString("")));
-        call.get("headers").forEachEntry((name, value) -> request.header(name, value.asString()));
-        HttpResponse<String> response = exchange(request);
+        Http request =
+                http.body(BodyPublishers.ofString(call.path("request_body").asString("")));
+        for (Map.Entry<String, JsonNode> header : call.get("headers").properties()) {
+            request = request.header(header.getKey(), header.getValue().asString());
+        }
+        Response response =
+                request.exchange(call.get("method").asString(), call.get("path").asString() + query);
         assertThat(response.headers().firstValue("Content-Encoding").orElse(""))
                 .isEqualTo(call.at("/response_headers/Content-Encoding").asString(""));
         return response.statusCode() == 200
-                ? lines(id, response.headers().firstValue("Content-Type").orElse(""), response.body())
-                : List.of(response.statusCode() + (response.body().isEmpty() ? "" : " with a reason"));
+                ? lines(id, response.headers().firstValue("Content-Type").orElse(""), text(response))
+                : List.of(response.statusCode() + (text(response).isEmpty() ? "" : " with a reason"));
     }
 
     private List<String> lines(String id, String type, String body) {
@@ -284,62 +280,33 @@ class EurekaWireTest {
     }
 
     private List<String> ids(String path, String login) {
-        HttpResponse<String> response = send("GET", SCOPED + path, login, "");
+        Response response = send("GET", SCOPED + path, login, "");
         assertThat(response.statusCode()).as(path).isEqualTo(200);
         return ListsTest.rows(RecordJson.MAPPER.readTree(response.body()), "instanceId");
     }
 
     private String audited() {
-        return asAdministrator("GET", "/nacos/v3/admin/core/ops/flight?user=shop")
-                .body();
+        return http.get("/nacos/v3/admin/core/ops/flight?user=shop").ok();
     }
 
-    private static void assertBare(HttpResponse<String> response, int status) {
-        assertThat(response.statusCode() + response.body())
-                .as("%s", response.request())
-                .isEqualTo(String.valueOf(status));
+    private static void assertBare(Response response, int status) {
+        assertThat(response.statusCode() + response.body()).as("%s", response).isEqualTo(String.valueOf(status));
     }
 
-    private HttpResponse<String> asAdministrator(String method, String path) {
-        HttpResponse<String> response =
-                exchange(Administrator.request(uri(path)).method(method, HttpRequest.BodyPublishers.noBody()));
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return response;
+    private Response send(String method, String path, String login, String body) {
+        return http.headers("Authorization", login, "Accept", "application/json")
+                .json(body)
+                .exchange(method, path);
     }
 
-    private HttpResponse<String> send(String method, String path, String login, String body) {
-        return exchange(HttpRequest.newBuilder(uri(path))
-                .headers("Authorization", login, "Accept", "application/json", "Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body)));
-    }
-
-    private HttpResponse<String> exchange(HttpRequest.Builder request) {
-        return http.sendAsync(
-                        request.timeout(SOON).build(),
-                        head -> HttpResponse.BodySubscribers.mapping(
-                                HttpResponse.BodySubscribers.ofByteArray(),
-                                bytes -> text(
-                                        bytes,
-                                        head.headers()
-                                                .firstValue("Content-Encoding")
-                                                .isPresent())))
-                .join();
-    }
-
-    private static String text(byte[] bytes, boolean gzip) {
+    private static String text(Response response) {
+        byte[] bytes = response.bytes();
+        boolean gzip = response.headers().firstValue("Content-Encoding").isPresent();
         try {
             byte[] plain = gzip ? new GZIPInputStream(new ByteArrayInputStream(bytes)).readAllBytes() : bytes;
             return new String(plain, StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private URI uri(String path) {
-        return URI.create("http://" + server.address() + path);
-    }
-
-    private static String basic(String login) {
-        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 }

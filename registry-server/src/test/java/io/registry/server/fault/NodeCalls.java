@@ -1,16 +1,10 @@
 package io.registry.server.fault;
 
-import io.registry.server.testkit.Administrator;
-import java.io.IOException;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,8 +19,8 @@ final class NodeCalls {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
     private static final JsonMapper JSON = new JsonMapper();
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
+    private final Http http =
+            Http.at("").asAdministrator().ownConnections(client -> client.connectTimeout(CONNECT_MAX));
 
     /** What a node has answered; status 0, with the reason, where it has not. */
     record Answer(int status, String body) {
@@ -48,31 +42,19 @@ final class NodeCalls {
      * their place is a JSON body.
      */
     Answer exchange(String address, Duration max, String method, String path, Object... parameters) {
-        StringJoiner form = new StringJoiner("&");
-        for (int i = 0; i + 1 < parameters.length; i += 2) {
-            form.add(
-                    parameters[i] + "=" + URLEncoder.encode(String.valueOf(parameters[i + 1]), StandardCharsets.UTF_8));
-        }
-        boolean json = parameters.length == 1;
-        boolean inBody = json || method.equals("POST");
-        HttpRequest request = Administrator.request(
-                        URI.create("http://" + address + "/nacos" + path + (inBody ? "" : "?" + form)))
-                .header("Content-Type", json ? "application/json" : "application/x-www-form-urlencoded")
-                .method(
-                        method,
-                        inBody
-                                ? HttpRequest.BodyPublishers.ofString(String.valueOf(json ? parameters[0] : form))
-                                : HttpRequest.BodyPublishers.noBody())
-                .timeout(max)
-                .build();
+        Http node = http.to("http://" + address + "/nacos").timeout(max);
         try {
-            HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return new Answer(answer.statusCode(), answer.body());
-        } catch (IOException e) {
-            return new Answer(0, e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+            Response response;
+            if (parameters.length == 1) {
+                response = node.json(String.valueOf(parameters[0])).exchange(method, path);
+            } else if (method.equals("POST")) {
+                response = node.form(parameters).post(path);
+            } else {
+                response = node.exchange(method, path, parameters);
+            }
+            return new Answer(response.statusCode(), response.body());
+        } catch (UncheckedIOException e) {
+            return new Answer(0, String.valueOf(e.getCause()));
         }
     }
 

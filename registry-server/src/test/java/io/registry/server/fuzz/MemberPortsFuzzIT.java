@@ -7,10 +7,6 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,7 +39,6 @@ class MemberPortsFuzzIT {
 
     private static TestCluster cluster;
 
-    private final HttpClient http = HttpClient.newHttpClient();
     private int registered;
 
     @BeforeAll
@@ -219,18 +214,7 @@ class MemberPortsFuzzIT {
     }
 
     private String call(TestServer server, String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.address() + "/nacos" + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .timeout(SOON)
-                .build();
-        try {
-            return http.send(request, BodyHandlers.ofString()).body();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+        return server.http().anonymous().timeout(SOON).exchange(method, path).body();
     }
 
     private static List<String> logOfTrouble() {

@@ -4,15 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.network.NamespaceNetwork;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A real etcd, API server and controller manager in a network namespace of their own. The Kubernetes namespace
@@ -31,13 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class ControlPlane implements AutoCloseable {
 
     static final Duration SOON = Duration.ofMinutes(2);
-
-    /** Like a kubelet's probes, it checks no certificate. */
-    static final HttpClient HTTP = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .sslContext(AnyCertificate.context())
-            .build();
 
     /** Has {@code helm} and {@code kubectl} set up, and a copy of {@code docker/}. */
     final Host host;
@@ -120,33 +110,22 @@ final class ControlPlane implements AutoCloseable {
 
     /** Waits until an object exists. */
     void await(String path) {
-        Await.until(path + "; see " + host.directory(), SOON, () -> succeeds(request(path)));
-    }
-
-    static boolean succeeds(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding())
-                .handle((response, failure) -> failure == null && response.statusCode() == 200)
-                .join();
+        Await.until(path + "; see " + host.directory(), SOON, () -> at(path).succeeds(""));
     }
 
     /** A relative path is one of the core API in the namespace. */
     JsonNode get(String path) {
-        return json(request(path));
+        return json(at(path).get(""));
     }
 
     void send(String method, String path, String body) {
-        json(request(path)
-                .header("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body)));
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        json(at(path).body(type, body).exchange(method, ""));
     }
 
-    static JsonNode json(HttpRequest.Builder request) {
-        HttpResponse<String> response = HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .join();
-        assertThat(response.statusCode())
-                .as("%s: %s", response.uri(), response.body())
-                .isBetween(200, 299);
-        return JsonMapper.shared().readTree(response.body());
+    private static JsonNode json(Response response) {
+        assertThat(response.statusCode()).as("%s", response).isBetween(200, 299);
+        return response.json();
     }
 
     String secret(String name, String key) {
@@ -164,10 +143,8 @@ final class ControlPlane implements AutoCloseable {
                 """.formatted(ready ? "True" : "False", Instant.now()));
     }
 
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(api.resolve(path))
-                .header("Authorization", "Bearer " + token)
-                .timeout(SOON);
+    private Http at(String path) {
+        return Http.at(api.resolve(path).toString()).bearer(token).timeout(SOON);
     }
 
     /** Also ends all processes in the namespaces. */

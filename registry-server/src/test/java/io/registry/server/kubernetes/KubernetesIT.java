@@ -6,16 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.linesOf;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.image.Image;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -159,14 +157,13 @@ class KubernetesIT {
                     "all writes on " + pod.name,
                     SOON,
                     () -> IntStream.range(0, writes)
-                            .allMatch(each -> ControlPlane.succeeds(request(pod.name, entry(each)))));
+                            .allMatch(each -> http(pod.name).succeeds(entry(each))));
             assertThat(members(pod.name, "address")).containsExactlyInAnyOrderElementsOf(addresses(replicas));
         }
     }
 
     private void write() {
-        ControlPlane.json(
-                request("registry-0", entry(writes++) + "&content=text").POST(HttpRequest.BodyPublishers.noBody()));
+        http("registry-0").post(entry(writes++), "content", "text").ok();
     }
 
     private static String entry(int number) {
@@ -182,13 +179,12 @@ class KubernetesIT {
     }
 
     private JsonNode data(String pod, String path) {
-        return ControlPlane.json(request(pod, path)).required("data");
+        return http(pod).get(path).data();
     }
 
-    private HttpRequest.Builder request(String pod, String path) {
-        byte[] login = ("nacos:" + password).getBytes(UTF_8);
-        return HttpRequest.newBuilder(URI.create("https://" + kubelet.pod(pod).ip + ":8848/nacos" + path))
-                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+    private Http http(String pod) {
+        return Http.at("https://" + kubelet.pod(pod).ip + ":8848/nacos")
+                .as("nacos", password)
                 .timeout(SOON);
     }
 

@@ -2,8 +2,7 @@ package io.registry.server.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.URI;
-import java.net.http.HttpRequest;
+import io.registry.server.testkit.Http;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +72,8 @@ final class Pod {
     private final class Probe {
 
         private final JsonNode settings;
-        private final URI uri;
+        private final Http http;
+        private final String path;
         private Instant due = Instant.now();
         private int failures;
         private boolean passing;
@@ -86,8 +86,8 @@ final class Pod {
                     .filter(each -> each.path("name").equals(get.path("port")))
                     .findFirst()
                     .orElseThrow();
-            uri = URI.create(get.path("scheme").asString() + "://" + ip + ":" + port.path("containerPort")
-                    + get.path("path").asString());
+            http = Http.at(get.path("scheme").asString() + "://" + ip + ":" + port.path("containerPort"));
+            path = get.path("path").asString();
         }
 
         void runIfDue() {
@@ -96,7 +96,7 @@ final class Pod {
                         .plusSeconds(settings.required("periodSeconds").asInt());
                 Duration timeout =
                         Duration.ofSeconds(settings.required("timeoutSeconds").asInt());
-                failures = ControlPlane.succeeds(HttpRequest.newBuilder(uri).timeout(timeout)) ? 0 : failures + 1;
+                failures = http.timeout(timeout).succeeds(path) ? 0 : failures + 1;
                 passing = failures == 0 || (passing && !hasFailed());
             }
         }

@@ -14,13 +14,9 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class TwoServersTest {
 
     private static final String GROUP = ServiceKey.DEFAULT_GROUP;
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir
     static Path cache;
@@ -191,18 +186,15 @@ class TwoServersTest {
     }
 
     private static List<String> listed(TestServer server, String namespace, String name) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.address()
-                        + "/nacos/v1/ns/instance/list?namespaceId=" + namespace + "&serviceName=" + name))
-                .header("Authorization", Administrator.AUTHORIZATION)
-                .build();
+        Response response = server.http()
+                .get("/v1/ns/instance/list?namespaceId=" + namespace + "&serviceName=" + name)
+                .expect(200);
         try {
-            HttpResponse<byte[]> response = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
-            assertThat(response.statusCode()).isEqualTo(200);
-            return ServerDecoder.httpService(response.body(), KnownHosts.none()).hosts().instances().stream()
+            return ServerDecoder.httpService(response.bytes(), KnownHosts.none()).hosts().instances().stream()
                     .map(each -> (MirrorIds.isCopy(each) ? "copy of " : "") + each.ip())
                     .sorted()
                     .toList();
-        } catch (IOException | InterruptedException | MalformedBodyException e) {
+        } catch (MalformedBodyException e) {
             throw new AssertionError(e);
         }
     }

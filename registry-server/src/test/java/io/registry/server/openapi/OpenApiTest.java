@@ -12,14 +12,13 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Watch;
 import io.registry.server.replay.PinnedScript;
 import io.registry.server.replay.PinnedScript.Exchange;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -235,22 +234,18 @@ class OpenApiTest {
     }
 
     @Test
-    void theServerSendsItCompressedAndOnlyIfChanged() throws IOException, InterruptedException {
-        HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(server.url("/openapi.json")).header("Accept-Encoding", "gzip");
+    void theServerSendsItCompressedAndOnlyIfChanged() throws IOException {
+        Http http = server.http().anonymous().header("Accept-Encoding", "gzip");
 
-        HttpResponse<InputStream> first = http.send(request.build(), BodyHandlers.ofInputStream());
-        try (InputStream body = new GZIPInputStream(first.body())) {
+        Response first = http.get("/openapi.json");
+        try (InputStream body = new GZIPInputStream(new ByteArrayInputStream(first.bytes()))) {
             assertThat(body).hasContent(Resources.text("/openapi.json"));
         }
-        HttpRequest plain =
-                request.copy().setHeader("Accept-Encoding", "gzip;q=0").build();
-        assertThat(http.send(plain, BodyHandlers.ofString()).body()).isEqualTo(Resources.text("/openapi.json"));
-        request.header("If-None-Match", first.headers().firstValue("ETag").orElseThrow());
-        assertThat(http.send(request.build(), BodyHandlers.discarding()).statusCode())
-                .isEqualTo(304);
+        assertThat(http.header("Accept-Encoding", "gzip;q=0")
+                        .get("/openapi.json")
+                        .body())
+                .isEqualTo(Resources.text("/openapi.json"));
+        http.header("If-None-Match", first.header("ETag")).get("/openapi.json").expect(304);
     }
 
     /** Returns the parameters that are sent but not declared, or required but not sent. */

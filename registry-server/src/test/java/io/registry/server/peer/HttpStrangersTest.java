@@ -8,18 +8,17 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.peer.PeerFixture.TestNode;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ class HttpStrangersTest {
     private static final String ANY = "0123456789abcdef0123456789abcdef";
 
     private final PeerFixture fixture = new PeerFixture(PeerFixture.Over.HTTP);
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final Http http = Http.at("").ownConnections().timeout(PATIENCE);
     private TestNode one;
     private TestNode two;
 
@@ -72,13 +71,13 @@ class HttpStrangersTest {
                 "PUT  | Stream: any, Say: 1    | 404 Registry-Stream: unknown (expected: one that was opened and has not ended)",
             })
     void malformedRequestGetsAnError(String method, String headers, String expected) throws Exception {
-        HttpRequest.Builder request = request().method(method, BodyPublishers.noBody());
+        Http request = request();
         for (String header : headers == null ? new String[0] : headers.split(", ", -1)) {
             String[] parts = header.split(": ", -1);
-            request.header("Registry-" + parts[0], parts[1].equals("any") ? ANY : parts[1]);
+            request = request.header("Registry-" + parts[0], parts[1].equals("any") ? ANY : parts[1]);
         }
 
-        assertThat(shown(send(request))).isEqualTo(expected);
+        assertThat(shown(request.exchange(method, ""))).isEqualTo(expected);
     }
 
     @Test
@@ -96,19 +95,19 @@ class HttpStrangersTest {
         String announced = seen(() -> open(new byte[100_000]));
         String inPieces = seen(() -> send(request()
                 .header("Registry-Say", "1")
-                .PUT(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[8_000])))));
+                .body(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(new byte[8_000])))));
 
         assertThat(announced).isEqualTo("413 body: too long (expected: at most 4096 bytes)");
         assertThat(inPieces).isEqualTo("413 body: too long (expected: at most 4096 bytes)");
     }
 
     /** A caller that is still writing when the connection ends may not see the answer, which was sent before that. */
-    private static String seen(Callable<HttpResponse<byte[]>> call) throws Exception {
-        IOException unseen = new IOException("never asked");
+    private static String seen(Callable<Response> call) throws Exception {
+        Exception unseen = new IOException("never asked");
         for (int i = 0; i < 20; i++) {
             try {
                 return shown(call.call());
-            } catch (IOException e) {
+            } catch (UncheckedIOException e) {
                 unseen = e;
             }
         }
@@ -118,14 +117,14 @@ class HttpStrangersTest {
     /** A request that was answered is answered the same again; one that is not its turn is refused, and does no harm. */
     @Test
     void numbersKeepTheirOrder() throws Exception {
-        HttpResponse<byte[]> opened = open(frames(hello("registry")));
+        Response opened = open(frames(hello("registry")));
         assertThat(opened.statusCode()).isEqualTo(200);
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
 
-        byte[] challenge = send(line(stream, "Listen", 1)).body();
+        byte[] challenge = send(line(stream, "Listen", 1)).bytes();
 
         assertThat(challenge).hasSizeGreaterThan(16);
-        assertThat(send(line(stream, "Listen", 1)).body()).isEqualTo(challenge);
+        assertThat(send(line(stream, "Listen", 1)).bytes()).isEqualTo(challenge);
         assertThat(shown(send(line(stream, "Listen", 3)))).isEqualTo(turn("Listen", 3, 2));
         assertThat(shown(send(line(stream, "Listen", 0)))).isEqualTo(turn("Listen", 0, 2));
         assertThat(send(line(stream, "Say", 1)).statusCode()).isEqualTo(200);
@@ -137,19 +136,18 @@ class HttpStrangersTest {
     /** Connections overtake one another, and the caller waits on the last one. */
     @Test
     void anEarlierCopyOfARequestTakesNoAnswerAway() throws Exception {
-        HttpResponse<byte[]> opened = open(frames(hello("registry")));
+        Response opened = open(frames(hello("registry")));
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
         byte[] challenge =
-                send(line(stream, "Listen", 1).header("Registry-Repeats", "1")).body();
+                send(line(stream, "Listen", 1).header("Registry-Repeats", "1")).bytes();
 
         assertThat(shown(send(line(stream, "Listen", 1)))).isEqualTo("409 the same request has come again");
         assertThat(send(line(stream, "Listen", 1).header("Registry-Repeats", "2"))
-                        .body())
+                        .bytes())
                 .isEqualTo(challenge);
         assertThat(shown(send(line(stream, "Listen", 2).header("Registry-Repeats", "x"))))
                 .isEqualTo("400 Registry-Repeats: malformed (expected: a number from 1)");
-        CompletableFuture<HttpResponse<byte[]>> waiting =
-                begin(line(stream, "Listen", 2).header("Registry-Repeats", "3"));
+        CompletableFuture<Response> waiting = begin(line(stream, "Listen", 2).header("Registry-Repeats", "3"));
         // Until the one before it is here, this is not its turn; from then on it is the earlier copy.
         Await.until(
                 "the later copy to wait",
@@ -164,7 +162,7 @@ class HttpStrangersTest {
 
     @Test
     void anUnauthenticatedStreamTimesOut() throws Exception {
-        HttpResponse<byte[]> opened = open(frames(hello("registry")));
+        Response opened = open(frames(hello("registry")));
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
 
         assertThat(send(line(stream, "Listen", 1)).statusCode()).isEqualTo(200);
@@ -174,9 +172,9 @@ class HttpStrangersTest {
     @Test
     @Tag("long")
     void manyUnauthenticatedCallersKeepNoMemberOut() {
-        List<CompletableFuture<HttpResponse<byte[]>>> answers = new ArrayList<>();
+        List<CompletableFuture<Response>> answers = new ArrayList<>();
         for (int i = 0; i < PeerFixture.LIMITS.sockets() * 4; i++) {
-            answers.add(begin(request().header("Registry-Say", "1").PUT(ofAll(frames(hello("registry"))))));
+            answers.add(begin(request().header("Registry-Say", "1").body(ofAll(frames(hello("registry"))))));
         }
         List<String> shown =
                 answers.stream().map(answer -> shown(answer.join())).toList();
@@ -238,29 +236,27 @@ class HttpStrangersTest {
     void randomRequestsDoNotDisturbMembers() throws Exception {
         Random random = new Random(1);
         Set<Integer> expected = Set.of(200, 202, 400, 403, 404, 405, 409, 413, 503);
-        HttpResponse<byte[]> opened = open(frames(hello("registry")));
+        Response opened = open(frames(hello("registry")));
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
 
         int hungUp = 0;
         for (int i = 0; i < 100; i++) {
             byte[] body = new byte[random.nextInt(random.nextInt(8) == 0 ? 20_000 : 300)];
             random.nextBytes(body);
-            HttpRequest.Builder request = request()
-                    .method(
-                            random.nextInt(8) == 0 ? "POST" : "PUT",
-                            random.nextBoolean() ? ofAll(body) : inPieces(body));
+            String method = random.nextInt(8) == 0 ? "POST" : "PUT";
+            Http request = request().body(random.nextBoolean() ? ofAll(body) : inPieces(body));
             if (random.nextInt(3) > 0) {
-                request.header("Registry-Stream", random.nextBoolean() ? stream : ANY);
+                request = request.header("Registry-Stream", random.nextBoolean() ? stream : ANY);
             }
             if (random.nextInt(5) > 0) {
-                request.header("Registry-Say", Integer.toString(random.nextInt(4)));
+                request = request.header("Registry-Say", Integer.toString(random.nextInt(4)));
             }
             if (random.nextInt(3) == 0) {
-                request.header("Registry-Last", "true");
+                request = request.header("Registry-Last", "true");
             }
             try {
-                assertThat(expected).contains(send(request).statusCode());
-            } catch (IOException e) {
+                assertThat(expected).contains(request.exchange(method, "").statusCode());
+            } catch (UncheckedIOException e) {
                 // Answered before the whole body was there, which is then not read.
                 hungUp++;
             }
@@ -295,21 +291,16 @@ class HttpStrangersTest {
                 .array();
     }
 
-    private HttpRequest.Builder request() {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + one.port() + "/nacos/v1/ns/distro/datum"))
-                .version(HttpClient.Version.HTTP_1_1)
-                .timeout(PATIENCE);
+    private Http request() {
+        return http.to("http://127.0.0.1:" + one.port() + "/nacos/v1/ns/distro/datum");
     }
 
-    private HttpRequest.Builder line(String stream, String kind, int number) {
-        return request()
-                .header("Registry-Stream", stream)
-                .header("Registry-" + kind, Integer.toString(number))
-                .PUT(BodyPublishers.noBody());
+    private Http line(String stream, String kind, int number) {
+        return request().header("Registry-Stream", stream).header("Registry-" + kind, Integer.toString(number));
     }
 
-    private HttpRequest.Builder said(String stream, int number, byte[] body) {
-        return line(stream, "Say", number).PUT(ofAll(body));
+    private Http said(String stream, int number, byte[] body) {
+        return line(stream, "Say", number).body(ofAll(body));
     }
 
     private static BodyPublisher ofAll(byte[] body) {
@@ -320,19 +311,19 @@ class HttpStrangersTest {
         return BodyPublishers.ofInputStream(() -> (InputStream) new ByteArrayInputStream(body));
     }
 
-    private HttpResponse<byte[]> open(byte[] body) throws IOException, InterruptedException {
-        return send(request().header("Registry-Say", "1").PUT(ofAll(body)));
+    private Response open(byte[] body) {
+        return send(request().header("Registry-Say", "1").body(ofAll(body)));
     }
 
-    private HttpResponse<byte[]> send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    private Response send(Http request) {
+        return request.put("");
     }
 
-    private CompletableFuture<HttpResponse<byte[]>> begin(HttpRequest.Builder request) {
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    private CompletableFuture<Response> begin(Http request) {
+        return request.start("PUT", "");
     }
 
-    private static String shown(HttpResponse<byte[]> response) {
-        return response.statusCode() + " " + new String(response.body(), StandardCharsets.UTF_8);
+    private static String shown(Response response) {
+        return response.statusCode() + " " + response.body();
     }
 }

@@ -3,15 +3,14 @@ package io.registry.server.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,12 +36,12 @@ class BehaviourTest {
             + "\"preserved.heart.beat.timeout\":\"2000\",\"preserved.ip.delete.timeout\":\"4000\"";
 
     private static TestServer server;
-    private static WireClient client;
+    private static Http client;
 
     @BeforeAll
     static void start() {
         server = TestServer.start("--registry.empty-service.expire-after=" + EMPTY_SERVICE_EXPIRY.toSeconds() + "s");
-        client = new WireClient(server.port());
+        client = server.http();
     }
 
     @AfterAll
@@ -108,7 +107,7 @@ class BehaviourTest {
         register("tim07", "10.11.0.7", "");
         Await.until("listed", Duration.ofSeconds(1), () -> serviceNames().contains("tim07"));
 
-        client.send("DELETE", "/v1/ns/instance", "serviceName=tim07&ip=10.11.0.7&port=80");
+        client.delete("/v1/ns/instance?serviceName=tim07&ip=10.11.0.7&port=80");
         long left = System.nanoTime();
 
         Await.until(
@@ -121,9 +120,9 @@ class BehaviourTest {
     @Test
     @DisplayName("TIM-08 a service created by itself is kept without instances")
     void createdServiceIsKept() {
-        client.send("POST", "/v1/ns/service", "serviceName=tim08&metadata=a%3Db");
+        client.post("/v1/ns/service?serviceName=tim08&metadata=a%3Db");
         register("tim08-other", "10.11.0.8", "");
-        client.send("DELETE", "/v1/ns/instance", "serviceName=tim08-other&ip=10.11.0.8&port=80");
+        client.delete("/v1/ns/instance?serviceName=tim08-other&ip=10.11.0.8&port=80");
 
         Await.until(
                 "the other one removed",
@@ -160,7 +159,7 @@ class BehaviourTest {
             List<ScheduledFuture<?>> beating = new ArrayList<>();
             for (String query : queries) {
                 beating.add(beats.scheduleAtFixedRate(
-                        () -> client.send("PUT", "/v1/ns/instance/beat", query), 0, 500, TimeUnit.MILLISECONDS));
+                        () -> client.put("/v1/ns/instance/beat?" + query), 0, 500, TimeUnit.MILLISECONDS));
             }
             Await.until("those that do not beat gone", Duration.ofSeconds(10), () -> {
                 services.forEach(service -> seen.add(service + " " + healthIn("gX", service)));
@@ -178,16 +177,16 @@ class BehaviourTest {
     /** Registers an instance in a service and in another one; returns the query of a beat for the first. */
     private static String registerForBeats(String service, String ip, String nameInBeat) {
         String metadata = "{" + SHORT_LIMITS + "}";
-        String instance = "groupName=gX&ip=" + ip + "&port=80&metadata=" + encoded(metadata);
-        assertThat(client.send("POST", "/v1/ns/instance", "serviceName=" + service + "&" + instance)
+        String instance = "groupName=gX&ip=" + ip + "&port=80&metadata=" + Http.encode(metadata);
+        assertThat(client.post("/v1/ns/instance?serviceName=" + service + "&" + instance)
                         .body())
                 .isEqualTo("ok");
-        assertThat(client.send("POST", "/v1/ns/instance", "serviceName=" + service + "-other&" + instance)
+        assertThat(client.post("/v1/ns/instance?serviceName=" + service + "-other&" + instance)
                         .body())
                 .isEqualTo("ok");
         String beat = "{\"ip\":\"" + ip + "\",\"port\":80,\"weight\":1.0," + nameInBeat
                 + "\"cluster\":\"DEFAULT\",\"metadata\":" + metadata + "}";
-        return "serviceName=" + service + "&groupName=gX&beat=" + encoded(beat);
+        return "serviceName=" + service + "&groupName=gX&beat=" + Http.encode(beat);
     }
 
     @Test
@@ -209,7 +208,7 @@ class BehaviourTest {
         try (UdpReceiver receiver = UdpReceiver.open()) {
             subscribe("udp-listed", receiver, "Nacos-Java-Client:v1.4.6");
 
-            JsonNode answer = client.send("GET", "/v1/ns/service/subscribers", "serviceName=udp-listed")
+            JsonNode answer = client.get("/v1/ns/service/subscribers?serviceName=udp-listed")
                     .json();
 
             assertThat(answer.path("count").asInt()).isEqualTo(1);
@@ -330,31 +329,26 @@ class BehaviourTest {
     @Test
     @DisplayName("ODD-18 the context path alone leads to the one with a slash")
     void bareContextPathRedirects() {
-        WireClient.Answer answer = client.send("GET", "/nacos", null, Map.of(), null);
+        Response answer = client.get("");
 
-        assertThat(answer.status()).isEqualTo(302);
-        assertThat(answer.location()).endsWith("/nacos/");
+        assertThat(answer.statusCode()).isEqualTo(302);
+        assertThat(answer.header("Location")).endsWith("/nacos/");
         assertThat(answer.body()).isEmpty();
     }
 
     private static void register(String service, String ip, String metadata) {
-        String query = "serviceName=" + service + "&ip=" + ip + "&port=80&metadata=" + encoded(metadata);
-        assertThat(client.send("POST", "/v1/ns/instance", query).body()).isEqualTo("ok");
+        String query = "serviceName=" + service + "&ip=" + ip + "&port=80&metadata=" + Http.encode(metadata);
+        assertThat(client.post("/v1/ns/instance?" + query).body()).isEqualTo("ok");
     }
 
     private static void subscribe(String service, UdpReceiver receiver, String agent) {
-        WireClient.Answer answer = client.send(
-                "GET",
-                "/nacos/v1/ns/instance/list",
-                "serviceName=" + service + "&clientIP=127.0.0.1&udpPort=" + receiver.port(),
-                Map.of("User-Agent", agent),
-                null);
-        assertThat(answer.status()).isEqualTo(200);
+        Response answer = client.header("User-Agent", agent)
+                .get("/v1/ns/instance/list?serviceName=" + service + "&clientIP=127.0.0.1&udpPort=" + receiver.port());
+        assertThat(answer.statusCode()).isEqualTo(200);
     }
 
     private static JsonNode list(String service) {
-        return client.send("GET", "/v1/ns/instance/list", "serviceName=" + service)
-                .json();
+        return client.get("/v1/ns/instance/list?serviceName=" + service).json();
     }
 
     private static String health(String service) {
@@ -374,7 +368,7 @@ class BehaviourTest {
 
     private static List<String> serviceNames() {
         List<String> names = new ArrayList<>();
-        client.send("GET", "/v1/ns/service/list", "pageNo=1&pageSize=500")
+        client.get("/v1/ns/service/list?pageNo=1&pageSize=500")
                 .json()
                 .path("doms")
                 .forEach(n -> names.add(n.asString()));
@@ -382,14 +376,10 @@ class BehaviourTest {
     }
 
     private static int subscriberCount(String service) {
-        return client.send("GET", "/v1/ns/service/subscribers", "serviceName=" + service)
+        return client.get("/v1/ns/service/subscribers?serviceName=" + service)
                 .json()
                 .path("count")
                 .asInt();
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private static double secondsSince(long nanoTime) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +36,7 @@ class HealthCheckIT {
     private static final int CLOSED_PORT = Ports.free();
 
     private static TestServer server;
-    private static WireClient client;
+    private static Http client;
     private static HttpServer target;
 
     /** What the HTTP target was asked, by path. */
@@ -46,7 +45,7 @@ class HealthCheckIT {
     @BeforeAll
     static void start() throws IOException {
         server = TestServer.fork("--registry.health-check.networks=127.0.0.0/9");
-        client = new WireClient(server.port());
+        client = server.http();
         target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 50);
         target.createContext("/", exchange -> {
             String path = exchange.getRequestURI().getPath();
@@ -146,10 +145,8 @@ class HealthCheckIT {
     void withoutACheckHealthIsWhatWasSetByHand() {
         awaitHealth("judged", false);
         assertThat(healthy("none")).isTrue();
-        assertThat(client.send(
-                                "PUT",
-                                "/v1/ns/health/instance",
-                                "serviceName=none&ip=127.0.0.1&port=" + CLOSED_PORT + "&healthy=false")
+        assertThat(client.put("/v1/ns/health/instance?serviceName=none&ip=127.0.0.1&port=" + CLOSED_PORT
+                                + "&healthy=false")
                         .body())
                 .isEqualTo("ok");
         assertThat(healthy("none")).isFalse();
@@ -240,15 +237,9 @@ class HealthCheckIT {
     }
 
     private static void cluster(String service, int checkPort, boolean ownPort, String checker) {
-        assertThat(client.send(
-                                "PUT",
-                                "/v1/ns/cluster",
-                                "serviceName=%s&clusterName=DEFAULT&checkPort=%d&useInstancePort4Check=%s&healthChecker=%s"
-                                        .formatted(
-                                                service,
-                                                checkPort,
-                                                ownPort,
-                                                URLEncoder.encode(checker, StandardCharsets.UTF_8)))
+        assertThat(client.put(
+                                "/v1/ns/cluster?serviceName=%s&clusterName=DEFAULT&checkPort=%d&useInstancePort4Check=%s&healthChecker=%s"
+                                        .formatted(service, checkPort, ownPort, Http.encode(checker)))
                         .body())
                 .isEqualTo("ok");
     }
@@ -258,27 +249,20 @@ class HealthCheckIT {
     }
 
     private static void register(String service, String ip, int port, boolean healthy) {
-        assertThat(client.send(
-                                "POST",
-                                "/v1/ns/instance",
-                                "serviceName=%s&ip=%s&port=%d&healthy=%s&ephemeral=false"
-                                        .formatted(service, ip, port, healthy))
+        assertThat(client.post("/v1/ns/instance?serviceName=%s&ip=%s&port=%d&healthy=%s&ephemeral=false"
+                                .formatted(service, ip, port, healthy))
                         .body())
                 .isEqualTo("ok");
     }
 
     private static JsonNode hosts(String service) {
-        return client.send("GET", "/v1/ns/instance/list", "serviceName=" + service)
-                .json()
-                .path("hosts");
+        return client.get("/v1/ns/instance/list?serviceName=" + service).json().path("hosts");
     }
 
     /** As it is kept: in a list, the threshold of a service may show all as healthy. */
     private static boolean healthy(String service) {
-        JsonNode instances = client.send(
-                        "GET",
-                        "/v1/ns/catalog/instances",
-                        "serviceName=" + service + "&clusterName=DEFAULT&pageNo=1&pageSize=10")
+        JsonNode instances = client.get(
+                        "/v1/ns/catalog/instances?serviceName=" + service + "&clusterName=DEFAULT&pageNo=1&pageSize=10")
                 .json()
                 .path("list");
         assertThat(instances.size()).isEqualTo(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
@@ -37,13 +38,13 @@ class RecordedConfigTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final TestServer server;
-    private final WireClient http;
+    private final Http http;
     private ConfigClient client;
     private String lastPushId = "";
 
     RecordedConfigTest(TestServer server) {
         this.server = server;
-        http = new WireClient(server.port());
+        http = server.http();
         // With the label of a naming connection, which must make no difference.
         client = new ConfigClient(SdkConnection.register(server.port()), Unique.name("marker"), "");
     }
@@ -117,7 +118,7 @@ class RecordedConfigTest {
 
     private double acceptedAcks() {
         String series = "registry_grpc_events_total{event=\"ack\"}";
-        return http.send("GET", "/actuator/prometheus", "")
+        return http.get("/actuator/prometheus")
                 .body()
                 .lines()
                 .filter(line -> line.startsWith(series))

@@ -3,6 +3,8 @@ package io.registry.server.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -38,11 +40,11 @@ class RecordedHistoryTest {
     private static final Set<String> NOT_STORED = Set.of("effect", "c_use", "c_schema");
 
     private final TestServer server;
-    private final WireClient http;
+    private final Http http;
 
     RecordedHistoryTest(TestServer server) {
         this.server = server;
-        http = new WireClient(server.port());
+        http = server.http();
     }
 
     @TestFactory
@@ -118,7 +120,7 @@ class RecordedHistoryTest {
         }
 
         private JsonNode get(String path, String dataId) {
-            return http.send("GET", path, "group=SHOP&tenant=" + prefix + "dev&dataId=" + dataId)
+            return http.get(path + "?group=SHOP&tenant=" + prefix + "dev&dataId=" + dataId)
                     .json();
         }
 
@@ -135,14 +137,15 @@ class RecordedHistoryTest {
             StringJoiner sent = new StringJoiner("&");
             row.path(row.has("form") ? "form" : "query")
                     .forEachEntry((name, value) -> sent.add(name + "=" + ours(name, value.asString())));
-            WireClient.Answer answer = http.send(
-                    row.path("method").asString(), row.path("path").asString(), sent.toString(), Map.of(), null);
+            Response answer = http.exchange(
+                    row.path("method").asString(),
+                    row.path("path").asString().substring("/nacos".length()) + "?" + sent);
 
             ObjectNode expected = row.deepCopy().setAll(row.deepCopy().withObjectProperty("here"));
-            assertThat(answer.status())
+            assertThat(answer.statusCode())
                     .as(answer.body())
                     .isEqualTo(expected.path("status").intValue());
-            assertThat(answer.contentType())
+            assertThat(answer.header("Content-Type"))
                     .isEqualTo(expected.path("content_type").asString());
             if (expected.has("body_summary")) {
                 assertThat(answer.json().findValue("pageItems"))

@@ -2,7 +2,10 @@ package io.registry.server.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Replays recorded requests in their order and compares the answers. Each is a test of its own, named by its number in the
@@ -63,22 +67,28 @@ class RecordedHttpTest {
 
     private static Stream<DynamicTest> replay(List<String> files) {
         TestServer server = TestServer.start();
-        WireClient client = new WireClient(server.port());
+        Http client = server.http().to("http://" + server.address());
         return files.stream()
                 .flatMap(file -> Recording.load(file, server.port()).stream())
                 .map(r -> DynamicTest.dynamicTest(r.id(), () -> verify(client, r)))
                 .onClose(server::close);
     }
 
-    private static void verify(WireClient client, Recording recording) {
+    /** Sends the query as recorded, and as the administrator unless the recording names a caller. */
+    private static Response send(Http admin, Recording recording) {
+        String body = recording.body();
+        Http http = body == null ? admin : admin.body(BodyPublishers.ofString(body));
+        for (Map.Entry<String, String> header : recording.headers().entrySet()) {
+            http = http.header(header.getKey(), header.getValue());
+        }
+        String query = withoutToken(recording.query());
+        return http.exchange(recording.method(), recording.path() + (query == null ? "" : "?" + query));
+    }
+
+    private static void verify(Http client, Recording recording) {
         long deadline = System.nanoTime() + recording.within().toNanos();
         while (true) {
-            WireClient.Answer answer = client.send(
-                    recording.method(),
-                    recording.path(),
-                    withoutToken(recording.query()),
-                    recording.headers(),
-                    recording.body());
+            Response answer = send(client, recording);
             String difference = difference(recording.expected(), answer);
             if (difference == null) {
                 return;
@@ -95,16 +105,17 @@ class RecordedHttpTest {
         return query == null ? null : query.replace("accessToken=tok", "accessToken=");
     }
 
-    private static @Nullable String difference(Recording.Expected expected, WireClient.Answer answer) {
-        if (answer.status() != expected.status()) {
-            return "status " + answer.status() + " (expected " + expected.status() + ")";
+    private static @Nullable String difference(Recording.Expected expected, Response answer) {
+        if (answer.statusCode() != expected.status()) {
+            return "status " + answer.statusCode() + " (expected " + expected.status() + ")";
         }
         String contentType = expected.contentType();
-        if (!Objects.equals(contentType, "any") && !Objects.equals(normal(contentType), normal(answer.contentType()))) {
-            return "content type " + answer.contentType() + " (expected " + contentType + ")";
+        String actualType = answer.headers().firstValue("Content-Type").orElse(null);
+        if (!Objects.equals(contentType, "any") && !Objects.equals(normal(contentType), normal(actualType))) {
+            return "content type " + actualType + " (expected " + contentType + ")";
         }
         for (Map.Entry<String, String> header : expected.headers().entrySet()) {
-            List<String> values = answer.headers().getOrDefault(header.getKey(), List.of());
+            List<String> values = answer.headers().allValues(header.getKey());
             String pattern = header.getKey().equals("Last-Modified") ? HTTP_DATE : Pattern.quote(header.getValue());
             if (values.size() != 1 || !values.get(0).matches(pattern)) {
                 return "header " + values + " (expected " + header + ")";
@@ -145,7 +156,7 @@ class RecordedHttpTest {
 
     private static @Nullable String jsonDifference(JsonNode json, String body, Recording.Expected expected) {
         try {
-            JsonNode actual = new WireClient.Answer(expected.status(), null, null, Map.of(), body).json();
+            JsonNode actual = JsonMapper.shared().readTree(body);
             return JsonDifference.between(json, actual, expected.rules());
         } catch (JacksonException e) {
             return "not JSON: " + body;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
@@ -14,8 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -53,8 +52,6 @@ final class ScriptPlayer implements AutoCloseable {
 
     private record Client(String id, SdkConnection connection) {}
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final TestServer server;
     private final List<Mask> masks = new ArrayList<>();
     private final Map<String, Client> clients = new HashMap<>();
@@ -75,8 +72,7 @@ final class ScriptPlayer implements AutoCloseable {
             }
             case "capture" -> {
                 String[] parts = words[1].split(" ", 3);
-                String response =
-                        exchange(Administrator.request(server.url(parts[1])).build());
+                String response = exchange(server.http(), "GET", parts[1]);
                 Matcher found = Pattern.compile(parts[2]).matcher(response);
                 assertTrue(found.find(), () -> directive + ": " + response);
                 captured.put(parts[0], found.group(1));
@@ -132,25 +128,25 @@ final class ScriptPlayer implements AutoCloseable {
             }
         }
         String[] methodAndTarget = parts[0].split(" ", 2);
-        HttpRequest.Builder request = HttpRequest.newBuilder(server.url(encode(methodAndTarget[1])))
-                .method(methodAndTarget[0], body)
-                .timeout(WAIT_MAX);
+        Http http = server.http().anonymous().body(body).timeout(WAIT_MAX);
         headers.values().removeIf(String::isEmpty);
-        headers.forEach(request::header);
-        return masked(sendUntil(request.build(), awaited));
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            http = http.header(header.getKey(), header.getValue());
+        }
+        return masked(sendUntil(http, methodAndTarget[0], encode(methodAndTarget[1]), awaited));
     }
 
     private static String encode(String target) {
         return NOT_IN_URI
                 .matcher(target)
-                .replaceAll(text -> URLEncoder.encode(text.group(), UTF_8).replace("+", "%20"));
+                .replaceAll(text -> Http.encode(text.group()).replace("+", "%20"));
     }
 
-    private String sendUntil(HttpRequest request, String awaited) {
+    private String sendUntil(Http http, String method, String path, String awaited) {
         Deque<String> responses = new ArrayDeque<>();
         try {
             Await.until(awaited, WAIT_MAX, () -> {
-                responses.add(exchange(request));
+                responses.add(exchange(http, method, path));
                 return responses.getLast().contains(awaited);
             });
             return responses.getLast();
@@ -160,23 +156,19 @@ final class ScriptPlayer implements AutoCloseable {
         }
     }
 
-    private String exchange(HttpRequest request) {
-        try {
-            HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-            String type = response.headers().firstValue("Content-Type").orElse("-");
-            StringBuilder head = new StringBuilder(response.statusCode() + " " + type);
-            for (String name : HEADERS) {
-                response.headers().allValues(name).forEach(value -> head.append(" | " + name + ": " + value));
-            }
-            try (InputStream in = response.body()) {
-                String body = read(type, in);
-                return body.isEmpty() ? head.toString() : head + "\n" + body;
-            }
+    private String exchange(Http http, String method, String path) {
+        HttpResponse<InputStream> response = http.stream(method, path, HttpResponse.BodyHandlers.ofInputStream())
+                .join();
+        String type = response.headers().firstValue("Content-Type").orElse("-");
+        StringBuilder head = new StringBuilder(response.statusCode() + " " + type);
+        for (String name : HEADERS) {
+            response.headers().allValues(name).forEach(value -> head.append(" | " + name + ": " + value));
+        }
+        try (InputStream in = response.body()) {
+            String body = read(type, in);
+            return body.isEmpty() ? head.toString() : head + "\n" + body;
         } catch (IOException e) {
-            throw new UncheckedIOException(request.toString(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
+            throw new UncheckedIOException(method + " " + path, e);
         }
     }
 

@@ -9,7 +9,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Config;
 import io.registry.client.ConfigFactory;
 import io.registry.client.RegistryClient;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.SharedServer;
@@ -60,11 +59,12 @@ class SdkGrayTest {
 
     private void call(String method, String path, String... more) {
         Stream<String> entry = Stream.of("dataId", dataId, "groupName", GROUP);
-        new AdminHttp(server)
-                .send(
+        server.http()
+                .exchange(
                         method,
                         "/v3/admin/cs/config" + path,
-                        Stream.concat(entry, Stream.of(more)).toArray());
+                        Stream.concat(entry, Stream.of(more)).toArray())
+                .ok();
     }
 
     private void publish(String text) {
@@ -162,9 +162,8 @@ class SdkGrayTest {
             Await.until(
                     "all members know gray releases",
                     SOON,
-                    () -> new AdminHttp(server)
-                                    .exchange(
-                                            "PUT",
+                    () -> server.http()
+                                    .put(
                                             "/v3/admin/cs/config/gray",
                                             "dataId",
                                             dataId,

@@ -17,9 +17,6 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
@@ -106,12 +103,9 @@ class SdkHttpTest {
     }
 
     private static void delete(String service) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        server.url("/v1/ns/instance?ip=10.1.1.1&port=80&serviceName=" + service))
-                .DELETE()
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.ofString())
+        assertThat(server.http()
+                        .anonymous()
+                        .delete("/v1/ns/instance?ip=10.1.1.1&port=80&serviceName=" + service)
                         .body())
                 .isEqualTo("ok");
     }

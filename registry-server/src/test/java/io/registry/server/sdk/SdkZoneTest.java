@@ -6,7 +6,6 @@ import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -47,23 +46,14 @@ class SdkZoneTest {
 
     @AfterEach
     void removeTheRule(TestServer server) {
-        new AdminHttp(server).send("DELETE", "/v3/admin/ns/traffic", "serviceName", service);
+        server.http().delete("/v3/admin/ns/traffic", "serviceName", service).ok();
     }
 
     @BeforeEach
     void setTheRule(TestServer server) {
-        new AdminHttp(server)
-                .send(
-                        "PUT",
-                        "/v3/admin/ns/traffic",
-                        "serviceName",
-                        service,
-                        "nearby",
-                        true,
-                        "minInstances",
-                        1,
-                        "minPercent",
-                        0);
+        server.http()
+                .put("/v3/admin/ns/traffic", "serviceName", service, "nearby", true, "minInstances", 1, "minPercent", 0)
+                .ok();
     }
 
     @ParameterizedTest

@@ -2,14 +2,11 @@ package io.registry.server.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +20,7 @@ class WellFormedTextsTest {
     private static final String REFUSAL = "content: line 1, column 2: ";
 
     private static String post(TestServer server, String path, byte[] zip) throws Exception {
-        HttpResponse<String> response = HttpClient.newHttpClient()
-                .send(
-                        Administrator.request(server.url(path))
-                                .header("Content-Type", "application/zip")
-                                .POST(HttpRequest.BodyPublishers.ofByteArray(zip))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString());
+        Response response = server.http().body("application/zip", zip).post(path);
         return response.statusCode() + " " + response.body();
     }
 
@@ -64,30 +55,37 @@ class WellFormedTextsTest {
     }
 
     private static void grayReleasesAreCheckedByTheTypeOfTheirEntry(TestServer server, ConfigClient client) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         String gray = "/v3/admin/cs/config/gray";
         String release = "groupName=G&grayName=x&dataId=";
         assertThat(client.ask("ConfigPublishRequest", "a", "content", "[", "additionMap", Map.of("tag", "blue"))
                         .text("message"))
                 .contains(REFUSAL);
-        assertThat(http.form("PUT", gray, release + "a&percent=100&content=%5B").body())
+        assertThat(http.body(Http.FORM, release + "a&percent=100&content=%5B")
+                        .put(gray)
+                        .body())
                 .contains(REFUSAL);
 
         client.publish("retyped", "[]");
-        assertThat(http.form("PUT", gray, release + "retyped&percent=100&content=%5B")
+        assertThat(http.body(Http.FORM, release + "retyped&percent=100&content=%5B")
+                        .put(gray)
                         .statusCode())
                 .isEqualTo(200);
         client.publish("retyped", "[]", "additionMap", Map.of("type", "json"));
-        HttpResponse<String> promotion = http.post(gray + "/promote", release + "retyped");
+        Response promotion = http.body(Http.FORM, release + "retyped").post(gray + "/promote");
 
         assertThat(promotion.statusCode() + " " + promotion.body())
                 .startsWith("400 ")
                 .contains(REFUSAL);
-        assertThat(http.send("GET", "/v3/admin/cs/config?groupName=G&dataId=retyped"))
+        assertThat(http.get("/v3/admin/cs/config?groupName=G&dataId=retyped").ok())
                 .contains("\"content\":\"[]\"");
-        assertThat(http.form("PUT", gray, release + "retyped&content=%5B1%5D").statusCode())
+        assertThat(http.body(Http.FORM, release + "retyped&content=%5B1%5D")
+                        .put(gray)
+                        .statusCode())
                 .isEqualTo(200);
-        assertThat(http.post(gray + "/promote", release + "retyped").statusCode())
+        assertThat(http.body(Http.FORM, release + "retyped")
+                        .post(gray + "/promote")
+                        .statusCode())
                 .isEqualTo(200);
     }
 }

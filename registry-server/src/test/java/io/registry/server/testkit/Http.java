@@ -193,6 +193,15 @@ public final class Http {
         }
     }
 
+    /** Tells whether a GET gets status 200, from a server that may be down. */
+    public boolean succeeds(String path) {
+        try {
+            return get(path).statusCode() == 200;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
     /** Sends a request without waiting for the response. */
     public CompletableFuture<Response> start(String method, String path, Object... parameters) {
         return client.sendAsync(request(method, path, parameters), BodyHandlers.ofByteArray())

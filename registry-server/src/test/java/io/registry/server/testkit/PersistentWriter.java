@@ -1,6 +1,6 @@
 package io.registry.server.testkit;
 
-import java.net.http.HttpResponse;
+import io.registry.server.testkit.Http.Response;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * One of several that write persistent state at once: instances, overrides and namespaces of its own, one after another,
@@ -20,7 +19,6 @@ public final class PersistentWriter {
 
     private static final int THINGS = 8;
     private static final String ABSENT = "absent";
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final int number;
     private final String service;
@@ -47,15 +45,15 @@ public final class PersistentWriter {
 
     /** Makes the instances that overrides are about. */
     public void prepare(TestServer server) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         for (int i = 0; i < THINGS; i++) {
-            http.send("POST", "/v1/ns/instance", instance(ip(100 + i)));
+            http.post("/v1/ns/instance", instance(ip(100 + i))).ok();
         }
     }
 
     /** Writes until a write is not acknowledged, or it is time to stop. */
     public void write(TestServer server, AtomicInteger count, BooleanSupplier stop) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         List<String> things = new ArrayList<>(acknowledged.keySet());
         while (!stop.getAsBoolean()) {
             String thing = things.get(random.nextInt(things.size()));
@@ -65,7 +63,7 @@ public final class PersistentWriter {
             unknownThing = thing;
             unknownValue = after;
             try {
-                HttpResponse<String> answer = set(http, thing, ABSENT.equals(before), after);
+                Response answer = set(http, thing, ABSENT.equals(before), after);
                 if (answer.statusCode() != 200) {
                     return;
                 }
@@ -79,7 +77,7 @@ public final class PersistentWriter {
         }
     }
 
-    private HttpResponse<String> set(AdminHttp http, String thing, boolean isNew, String value) {
+    private Response set(Http http, String thing, boolean isNew, String value) {
         String what = thing.substring(0, thing.indexOf(' '));
         int i = Integer.parseInt(thing.substring(what.length() + 1));
         String id = service + "-" + i;
@@ -90,20 +88,13 @@ public final class PersistentWriter {
                         "/v1/ns/instance",
                         instance(ip(i), "metadata", "{\"v\":\"" + value + "\"}"));
             case "override" ->
-                http.exchange("PUT", "/v1/ns/instance", instance(ip(100 + i), "metadata", "{\"v\":\"" + value + "\"}"));
+                http.put("/v1/ns/instance", instance(ip(100 + i), "metadata", "{\"v\":\"" + value + "\"}"));
             default ->
                 value.equals(ABSENT)
-                        ? http.exchange("DELETE", "/v1/console/namespaces", "namespaceId", id)
+                        ? http.delete("/v1/console/namespaces", "namespaceId", id)
                         : isNew
-                                ? http.exchange(
-                                        "POST",
-                                        "/v1/console/namespaces",
-                                        "customNamespaceId",
-                                        id,
-                                        "namespaceName",
-                                        value)
-                                : http.exchange(
-                                        "PUT", "/v1/console/namespaces", "namespace", id, "namespaceShowName", value);
+                                ? http.post("/v1/console/namespaces", "customNamespaceId", id, "namespaceName", value)
+                                : http.put("/v1/console/namespaces", "namespace", id, "namespaceShowName", value);
         };
     }
 
@@ -132,17 +123,19 @@ public final class PersistentWriter {
     }
 
     private Map<String, String> read(TestServer server) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         Map<String, String> actual = new LinkedHashMap<>();
         acknowledged.keySet().forEach(thing -> actual.put(thing, thing.startsWith("override") ? "" : ABSENT));
-        JsonNode list = JSON.readTree(http.send("GET", "/v1/ns/instance/list", "serviceName", service));
+        JsonNode list = http.get("/v1/ns/instance/list", "serviceName", service)
+                .expect(200)
+                .json();
         for (JsonNode host : list.get("hosts")) {
             String ip = host.get("ip").asString();
             int i = Integer.parseInt(ip.substring(ip.lastIndexOf('.') + 1));
             JsonNode value = host.get("metadata").get("v");
             actual.put(i < 100 ? "instance " + i : "override " + (i - 100), value == null ? "" : value.asString());
         }
-        JsonNode namespaces = JSON.readTree(http.send("GET", "/v1/console/namespaces"));
+        JsonNode namespaces = http.get("/v1/console/namespaces").expect(200).json();
         for (JsonNode namespace : namespaces.get("data")) {
             String id = namespace.get("namespace").asString();
             if (id.startsWith(service + "-")) {

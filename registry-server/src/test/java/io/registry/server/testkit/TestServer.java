@@ -283,12 +283,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     public boolean passesProbe(String probe) {
-        Http prober = http().anonymous().timeout(Duration.ofSeconds(2));
-        try {
-            return prober.get("/actuator/health/" + probe).statusCode() == 200;
-        } catch (UncheckedIOException e) {
-            return false;
-        }
+        return http().anonymous().timeout(Duration.ofSeconds(2)).succeeds("/actuator/health/" + probe);
     }
 
     /** Returns the administrator's client for the paths below the context path, such as {@code /v1/ns/instance}. */

@@ -9,16 +9,13 @@ import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.persistent.ConfigEntry;
 import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +42,6 @@ import org.yaml.snakeyaml.LoaderOptions;
 @ExtendWith(SharedServer.class)
 @Tag("node")
 class ConfigArchiveTest {
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final String METADATA =
             "metadata:\n- appName: shop\n  dataId: a.yml\n  desc: null\n  group: G\n  type: json\n";
     private static final ConfigKey KEY = new ConfigKey("", "G", "a.yml");
@@ -75,12 +70,7 @@ class ConfigArchiveTest {
     }
 
     private String post(String path, String type, byte[] body) throws Exception {
-        HttpResponse<String> response = HTTP.send(
-                Administrator.request(server.url(path))
-                        .header("Content-Type", type)
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        Response response = server.http().body(type, body).post(path);
         return response.statusCode() + " " + response.body();
     }
 
@@ -100,11 +90,7 @@ class ConfigArchiveTest {
     }
 
     private byte[] get(String path) throws Exception {
-        return HTTP.send(
-                        Administrator.request(server.url(path + "&tenant=" + namespace))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofByteArray())
-                .body();
+        return server.http().get(path + "&tenant=" + namespace).bytes();
     }
 
     @ParameterizedTest
@@ -181,10 +167,8 @@ class ConfigArchiveTest {
                 .contains("\"succCount\":1");
 
         assertThat(texts()).isEmpty();
-        assertThat(HTTP.send(
-                                Administrator.request(server.url("/v1/cs/configs?group=G&dataId=" + namespace))
-                                        .build(),
-                                HttpResponse.BodyHandlers.ofString())
+        assertThat(server.http()
+                        .get("/v1/cs/configs?group=G&dataId=" + namespace)
                         .body())
                 .isEqualTo("shared");
     }

@@ -3,11 +3,10 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -49,10 +48,10 @@ class AccessDecisionsTest {
     void reportListsEachEntryOfALongPollThatWouldBeDenied() {
         String token = user(reporting, "poller", "*:g:config/a.yaml", "r");
 
-        HttpResponse<String> poll = poll(reporting, token, "a.yaml", "b.yaml");
+        Response poll = poll(reporting, token, "a.yaml", "b.yaml");
 
         assertThat(poll.body()).contains("a.yaml", "b.yaml");
-        assertThat(json(new AdminHttp(reporting).send("GET", "/v3/admin/core/access/report"))
+        assertThat(json(reporting.http().get("/v3/admin/core/access/report").ok())
                         .findValue("refusals"))
                 .filteredOn(line -> line.path("user").asString().equals("poller"))
                 .extracting(line -> line.path("resource").asString() + " " + line.path("count"))
@@ -64,7 +63,7 @@ class AccessDecisionsTest {
         String token = user(required, "partial", "*:g:config/a.yaml", "r");
         long before = refusedCount();
 
-        HttpResponse<String> poll = poll(required, token, "a.yaml", "b.yaml");
+        Response poll = poll(required, token, "a.yaml", "b.yaml");
 
         assertThat(poll.body()).contains("a.yaml").doesNotContain("b.yaml");
         assertThat(denials("partial")).containsExactly(POLL);
@@ -95,7 +94,7 @@ class AccessDecisionsTest {
                                 "http://other.test",
                                 "Access-Control-Request-Method",
                                 "POST")))
-                .extracting(HttpResponse::statusCode)
+                .extracting(Response::statusCode)
                 .containsOnly(403);
 
         assertThat(denials("curious")).containsExactlyInAnyOrder("PUT /v3/auth/user", "POST /v3/auth/user/login");
@@ -105,31 +104,33 @@ class AccessDecisionsTest {
 
     @Test
     void configurationListenerIsDisconnectedWhenItsUserOrPermissionGoes() {
-        AdminHttp admin = new AdminHttp(required);
+        Http admin = required.http();
         try (ConfigClient kept = listener("kept");
                 ConfigClient deleted = listener("deleted");
                 ConfigClient revoked = listener("revoked")) {
-            admin.send("DELETE", "/v3/auth/user", "username", "deleted");
-            admin.send("DELETE", "/v3/auth/permission", "role", "revoked", "resource", "*:L:config/*", "action", "r");
+            admin.delete("/v3/auth/user", "username", "deleted").ok();
+            admin.delete("/v3/auth/permission", "role", "revoked", "resource", "*:L:config/*", "action", "r")
+                    .ok();
 
             assertThat(List.of(deleted, revoked))
                     .extracting(client -> client.connection().awaitEnd(SOON).getCode())
                     .containsOnly(Status.Code.PERMISSION_DENIED);
             assertThat(denials("deleted")).containsExactly("listener");
-            admin.send("POST", "/v1/cs/configs", "dataId", "a", "group", "L", "content", "x");
+            admin.post("/v1/cs/configs", "dataId", "a", "group", "L", "content", "x")
+                    .ok();
             assertThat(kept.awaitChange().text("dataId")).isEqualTo("a");
         }
     }
 
     @Test
     void versionsAreShownAndRolledBackOnlyUnderTheNameOfTheirEntry() {
-        AdminHttp admin = new AdminHttp(required);
-        admin.send("POST", "/v1/cs/configs?dataId=mine&group=H&content=own");
-        admin.send("POST", "/v1/cs/configs?dataId=theirs&group=H&content=s3cret");
-        String nid = json(admin.send("GET", "/v2/cs/history/list?dataId=theirs&group=H"))
+        Http admin = required.http();
+        admin.post("/v1/cs/configs?dataId=mine&group=H&content=own").ok();
+        admin.post("/v1/cs/configs?dataId=theirs&group=H&content=s3cret").ok();
+        String nid = json(admin.get("/v2/cs/history/list?dataId=theirs&group=H").ok())
                 .findValue("id")
                 .asString();
-        String id = json(admin.send("GET", "/v3/admin/cs/config?dataId=theirs&group=H"))
+        String id = json(admin.get("/v3/admin/cs/config?dataId=theirs&group=H").ok())
                 .findValue("id")
                 .asString();
         String token = user(required, "historian", "public:H:config/mine", "rw");
@@ -156,10 +157,10 @@ class AccessDecisionsTest {
                                 history + "/rewind?namespaceId=public&atMillis=0&dataId=mine&group=H",
                                 "accessToken",
                                 token)))
-                .extracting(HttpResponse::statusCode)
+                .extracting(Response::statusCode)
                 .containsExactly(200, 404, 403, 403, 403);
-        assertThat(admin.send("GET", "/v1/cs/configs?dataId=mine&group=H")).isEqualTo("own");
-        assertThat(admin.send("GET", "/v2/cs/history/list?dataId=mine&group=H")).contains("\"srcUser\":\"nacos\"");
+        assertThat(admin.get("/v1/cs/configs?dataId=mine&group=H").ok()).isEqualTo("own");
+        assertThat(admin.get("/v2/cs/history/list?dataId=mine&group=H").ok()).contains("\"srcUser\":\"nacos\"");
     }
 
     private static ConfigClient listener(String name) {
@@ -203,45 +204,40 @@ class AccessDecisionsTest {
                                 .body())
                         .contains("Authorization:***");
             }
-            AdminHttp admin = new AdminHttp(open);
-            assertThat(admin.send("GET", path)).contains("Bearer s3cret");
-            assertThat(admin.send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", "nacos"))
+            Http admin = open.http();
+            assertThat(admin.get(path).ok()).contains("Bearer s3cret");
+            assertThat(admin.get("/v3/admin/core/ops/flight", "kind", "refused", "user", "nacos")
+                            .ok())
                     .contains("GET /v1/ns/service");
         }
     }
 
     /** The instance is ephemeral, so no probe is sent. */
     private static void addCheckedService(TestServer server) {
-        AdminHttp admin = new AdminHttp(server);
-        admin.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=1");
-        admin.send(
-                "PUT",
-                "/v1/ns/cluster",
-                "serviceName",
-                "db",
-                "clusterName",
-                "DEFAULT",
-                "checkPort",
-                1,
-                "useInstancePort4Check",
-                true,
-                "healthChecker",
-                "{\"type\":\"HTTP\",\"path\":\"/\",\"headers\":\"Authorization:Bearer s3cret|s3cret|Cookie:a:s3cret\"}");
+        Http admin = server.http();
+        admin.post("/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=1").ok();
+        admin.put(
+                        "/v1/ns/cluster",
+                        "serviceName",
+                        "db",
+                        "clusterName",
+                        "DEFAULT",
+                        "checkPort",
+                        1,
+                        "useInstancePort4Check",
+                        true,
+                        "healthChecker",
+                        "{\"type\":\"HTTP\",\"path\":\"/\",\"headers\":\"Authorization:Bearer s3cret|s3cret|Cookie:a:s3cret\"}")
+                .ok();
     }
 
     /** Creates a user with one permission, and returns a token. */
     private static String user(TestServer server, String name, String resource, String action) {
-        AdminHttp admin = new AdminHttp(server);
-        admin.send("POST", "/v3/auth/user", "username", name, "password", PASSWORD);
-        admin.send("POST", "/v3/auth/role", "role", name, "username", name);
-        admin.send("POST", "/v3/auth/permission", "role", name, "resource", resource, "action", action);
-        return json(admin.send("POST", "/v3/auth/user/login", "username", name, "password", PASSWORD))
-                .path("accessToken")
-                .asString();
+        return server.http().newUser(name, resource, action).login(name, name);
     }
 
     /** Polls with a stale copy of each entry. */
-    private static HttpResponse<String> poll(TestServer server, String token, String... dataIds) {
+    private static Response poll(TestServer server, String token, String... dataIds) {
         StringBuilder path = new StringBuilder("/v1/cs/configs/listener?Listening-Configs=");
         for (String dataId : dataIds) {
             path.append(dataId).append("%02g%02stale%01");
@@ -249,23 +245,23 @@ class AccessDecisionsTest {
         return send(server, "POST", path.toString(), "accessToken", token);
     }
 
-    private static HttpResponse<String> send(TestServer server, String method, String path, String... headers) {
-        return new AdminHttp(server)
-                .anonymous(HttpRequest.newBuilder(server.url(path))
-                        .headers(headers)
-                        .method(method, HttpRequest.BodyPublishers.noBody()));
+    private static Response send(TestServer server, String method, String path, String... headers) {
+        return server.http().anonymous().headers(headers).exchange(method, path);
     }
 
     /** Returns the denied actions of a user in the audit log; of all users if the name is empty. */
     private static List<String> denials(String user) {
-        return json(new AdminHttp(required).send("GET", "/v3/admin/core/ops/flight", "kind", "refused", "user", user))
+        return json(required.http()
+                        .get("/v3/admin/core/ops/flight", "kind", "refused", "user", user)
+                        .ok())
                 .findValuesAsString("detail");
     }
 
     private static long refusedCount() {
         String name = "registry_access_refused_total ";
-        return new AdminHttp(required)
-                .send("GET", "/actuator/prometheus")
+        return required.http()
+                .get("/actuator/prometheus")
+                .ok()
                 .lines()
                 .filter(line -> line.startsWith(name))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))

@@ -2,12 +2,10 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -32,7 +30,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 class AccountsIT {
 
     private static final String PASSWORD = "admin-pass-1";
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static TestServer server;
     private static String admin;
 
@@ -51,7 +48,7 @@ class AccountsIT {
     @Test
     void aLoginIsAnsweredWithATokenOnAllPaths() {
         for (String path : new String[] {"/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login"}) {
-            HttpResponse<String> answer = call("POST", path + "?username=nacos", "password=" + PASSWORD + "&", null);
+            Response answer = call("POST", path + "?username=nacos", "password=" + PASSWORD + "&", null);
 
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(answer.body())
@@ -65,13 +62,13 @@ class AccountsIT {
     void aBadLoginHasOneAnswer() {
         for (String user : new String[] {"nacos", "nobody"}) {
             for (String path : new String[] {"/v1/auth/users/login", "/v3/auth/user/login"}) {
-                HttpResponse<String> answer = call("POST", path + "?username=" + user, "password=wrong", null);
+                Response answer = call("POST", path + "?username=" + user, "password=wrong", null);
 
                 assertThat(answer.statusCode()).isEqualTo(403);
                 assertThat(answer.body()).startsWith("user not found!");
             }
         }
-        HttpResponse<String> none = call("POST", "/v1/auth/users/login?username=nacos", "", null);
+        Response none = call("POST", "/v1/auth/users/login?username=nacos", "", null);
         assertThat(none.statusCode()).isEqualTo(400);
         assertThat(none.body()).isEqualTo("Parameter 'password' is missing");
     }
@@ -138,7 +135,7 @@ class AccountsIT {
         assertThat(call("POST", "/v3/auth/user", "username=bob&password=Bob-1", admin)
                         .body())
                 .isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":\"create user ok!\"}");
-        HttpResponse<String> twice = call("POST", "/v3/auth/user", "username=bob&password=Bob-1", admin);
+        Response twice = call("POST", "/v3/auth/user", "username=bob&password=Bob-1", admin);
         assertThat(twice.statusCode()).isEqualTo(400);
         assertThat(twice.body()).contains("\"code\":20002").contains("user 'bob' already exist!");
         assertThat(get("/v3/auth/user/search?username=bo"))
@@ -150,10 +147,10 @@ class AccountsIT {
                 .contains("\"add permission ok!\"");
         assertThat(get("/v3/auth/permission/list?pageNo=1&pageSize=10&role=rw"))
                 .contains("{\"role\":\"rw\",\"resource\":\":*:*\",\"action\":\"rw\"}");
-        HttpResponse<String> refused = call("GET", "/v3/auth/user/list", "", token("bob", "Bob-1"));
+        Response refused = call("GET", "/v3/auth/user/list", "", token("bob", "Bob-1"));
         assertThat(refused.statusCode()).isEqualTo(403);
         assertThat(refused.body()).contains("Code: 403, Message: authorization failed!.");
-        HttpResponse<String> unsaid = call("GET", "/v3/auth/user/list", "", null);
+        Response unsaid = call("GET", "/v3/auth/user/list", "", null);
         assertThat(unsaid.body()).contains("Code: 401, Message: user not found!");
         assertThat(call("DELETE", "/v3/auth/user?username=nacos", "", admin).body())
                 .contains("\"code\":20002")
@@ -202,7 +199,7 @@ class AccountsIT {
     void tokensOfAnEarlierKeyAreTakenAfterARotation() {
         String before = token("nacos", PASSWORD);
 
-        HttpResponse<String> rotated = call("POST", "/v3/auth/key", "", admin);
+        Response rotated = call("POST", "/v3/auth/key", "", admin);
 
         assertThat(rotated.statusCode()).isEqualTo(200);
         assertThat(users(before).statusCode()).isEqualTo(200);
@@ -235,17 +232,13 @@ class AccountsIT {
             Path file = fresh.dataDirectory().resolve("admin-password");
             assertThat(fresh.log()).contains("log in as nacos with the password in " + file + " ");
             String password = Files.readString(file).strip();
-            URI login = fresh.url("/v1/auth/login?username=nacos&password=" + password);
-            assertThat(send(HttpRequest.newBuilder(login).POST(HttpRequest.BodyPublishers.noBody()))
-                            .statusCode())
-                    .isEqualTo(200);
+
+            assertThat(login(fresh, password).statusCode()).isEqualTo(200);
 
             fresh.kill();
             fresh.restart();
 
-            assertThat(send(HttpRequest.newBuilder(login).POST(HttpRequest.BodyPublishers.noBody()))
-                            .statusCode())
-                    .isEqualTo(200);
+            assertThat(login(fresh, password).statusCode()).isEqualTo(200);
             assertThat(fresh.log()).doesNotContain(password);
         }
         assertThat(server.log()).doesNotContain(PASSWORD);
@@ -288,20 +281,21 @@ class AccountsIT {
             reset.stop();
             reset.restart();
             try (reset) {
-                assertThat(send(HttpRequest.newBuilder(reset.url("/v3/auth/user/list"))
-                                        .header("accessToken", token))
+                assertThat(reset.http()
+                                .anonymous()
+                                .header("accessToken", token)
+                                .get("/v3/auth/user/list")
                                 .statusCode())
                         .isEqualTo(200);
             }
         }
     }
 
-    private static HttpResponse<String> login(TestServer node, String password) {
-        return send(HttpRequest.newBuilder(node.url("/v1/auth/login?username=nacos&password=" + password))
-                .POST(HttpRequest.BodyPublishers.noBody()));
+    private static Response login(TestServer node, String password) {
+        return node.http().anonymous().post("/v1/auth/login?username=nacos&password=" + password);
     }
 
-    private static HttpResponse<String> users(String token) {
+    private static Response users(String token) {
         return call("GET", "/v1/auth/users?pageNo=1&pageSize=10", "", token);
     }
 
@@ -313,52 +307,34 @@ class AccountsIT {
         return tokenOf(call("POST", "/v1/auth/login", "username=" + user + "&password=" + password, null));
     }
 
-    private static String tokenOf(HttpResponse<String> answer) {
+    private static String tokenOf(Response answer) {
         Matcher token = Pattern.compile("\"accessToken\":\"([^\"]+)\"").matcher(answer.body());
         assertThat(token.find()).as("%s %s", answer, answer.body()).isTrue();
         return token.group(1);
     }
 
     private static String get(String path) {
-        HttpResponse<String> answer = call("GET", path, "", admin);
-        assertThat(answer.statusCode()).as("%s: %s", path, answer.body()).isEqualTo(200);
-        return answer.body();
+        return call("GET", path, "", admin).ok();
     }
 
     private static void assertOk(String method, String path, String form, String data) {
-        HttpResponse<String> answer = call(method, path, form, admin);
+        Response answer = call(method, path, form, admin);
         assertThat(answer.body()).isEqualTo("{\"code\":200,\"message\":null,\"data\":\"" + data + "\"}");
     }
 
     private static void assertBad(String method, String path, String form, String why) {
-        HttpResponse<String> answer = call(method, path, form, admin);
+        Response answer = call(method, path, form, admin);
         assertThat(answer.body()).isEqualTo("caused: " + why + ";");
         assertThat(answer.statusCode()).isEqualTo(400);
     }
 
-    private static void assertRefused(HttpResponse<String> answer, String why) {
+    private static void assertRefused(Response answer, String why) {
         assertThat(answer.body()).contains("\"error\":\"Forbidden\",\"message\":\"" + why);
         assertThat(answer.statusCode()).isEqualTo(403);
     }
 
-    private static HttpResponse<String> call(String method, String path, String form, @Nullable String token) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(server.url(path))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .method(method, HttpRequest.BodyPublishers.ofString(form));
-        if (token != null) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        return send(request);
-    }
-
-    private static HttpResponse<String> send(HttpRequest.Builder request) {
-        try {
-            return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        }
+    private static Response call(String method, String path, String form, @Nullable String token) {
+        Http caller = token == null ? server.http().anonymous() : server.http().bearer(token);
+        return caller.body(Http.FORM, form).exchange(method, path);
     }
 }

@@ -3,15 +3,12 @@ package io.registry.server.e2e.access;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,12 +30,12 @@ class AuditIT {
     private static final Pattern ENTRY = Pattern.compile("\\{\"number\":(?:[^}\"]|\"(?:[^\"\\\\]|\\\\.)*\")*}");
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
         server = TestServer.fork("--registry.access.clients=open");
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -57,17 +54,10 @@ class AuditIT {
         }
         Await.until(
                 "the connection is gone", SOON, () -> entries("ip", "10.0.0.2").size() == 2);
-        http.send(
-                "POST", "/v1/ns/instance", "serviceName", NamingClient.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80);
-        http.send(
-                "DELETE",
-                "/v2/ns/instance",
-                "serviceName",
-                NamingClient.GROUP + "@@flown",
-                "ip",
-                "10.0.0.3",
-                "port",
-                80);
+        http.post("/v1/ns/instance", "serviceName", NamingClient.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80)
+                .ok();
+        http.delete("/v2/ns/instance", "serviceName", NamingClient.GROUP + "@@flown", "ip", "10.0.0.3", "port", 80)
+                .ok();
         List<String> before = entries("serviceName", NamingClient.GROUP + "@@flown");
         assertThat(before.stream().map(AuditIT::brief))
                 .containsExactly(
@@ -85,20 +75,23 @@ class AuditIT {
 
         assertThat(entries("serviceName", NamingClient.GROUP + "@@flown")).isEqualTo(before);
         assertThat(entries("kind", "started")).hasSizeGreaterThanOrEqualTo(2);
-        assertThat(http.send("GET", "/actuator/prometheus").lines())
+        assertThat(http.get("/actuator/prometheus").ok().lines())
                 .contains("registry_flight_recorder_dropped_total{reason=\"disk\"} 0.0");
     }
 
     @Test
     void persistentInstancesHaveTheirCallerToo() {
-        http.send("POST", "/v1/ns/instance", "serviceName", "kept", "ip", "10.0.0.1", "port", 80, "ephemeral", false);
-        http.send("DELETE", "/v1/ns/instance", "serviceName", "kept", "ip", "10.0.0.1", "port", 80, "ephemeral", false);
+        http.post("/v1/ns/instance", "serviceName", "kept", "ip", "10.0.0.1", "port", 80, "ephemeral", false)
+                .ok();
+        http.delete("/v1/ns/instance", "serviceName", "kept", "ip", "10.0.0.1", "port", 80, "ephemeral", false)
+                .ok();
 
         assertThat(entries("serviceName", "kept").stream().map(AuditIT::brief))
                 .containsExactly(
                         "gone 10.0.0.1 http 127.0.0.1 deregistered", "came 10.0.0.1 http 127.0.0.1 registered");
 
-        http.send("POST", "/v1/ns/instance", "serviceName", "kept", "ip", "10.0.1.2", "port", 80, "ephemeral", false);
+        http.post("/v1/ns/instance", "serviceName", "kept", "ip", "10.0.1.2", "port", 80, "ephemeral", false)
+                .ok();
         server.stop();
         server.restart();
 
@@ -110,22 +103,24 @@ class AuditIT {
 
     @Test
     void healthThatIsSetByHandHasItsCaller() {
-        http.send("POST", "/v1/ns/instance", "serviceName", "set", "ip", "10.0.0.1", "port", 80, "ephemeral", false);
-        http.send(
-                "PUT",
-                "/v1/ns/cluster",
-                "serviceName",
-                "set",
-                "clusterName",
-                "DEFAULT",
-                "checkPort",
-                80,
-                "useInstancePort4Check",
-                true,
-                "healthChecker",
-                "{\"type\":\"NONE\"}");
+        http.post("/v1/ns/instance", "serviceName", "set", "ip", "10.0.0.1", "port", 80, "ephemeral", false)
+                .ok();
+        http.put(
+                        "/v1/ns/cluster",
+                        "serviceName",
+                        "set",
+                        "clusterName",
+                        "DEFAULT",
+                        "checkPort",
+                        80,
+                        "useInstancePort4Check",
+                        true,
+                        "healthChecker",
+                        "{\"type\":\"NONE\"}")
+                .ok();
         for (boolean healthy : new boolean[] {false, true}) {
-            http.send("PUT", "/v1/ns/health", "serviceName", "set", "ip", "10.0.0.1", "port", 80, "healthy", healthy);
+            http.put("/v1/ns/health", "serviceName", "set", "ip", "10.0.0.1", "port", 80, "healthy", healthy)
+                    .ok();
         }
 
         assertThat(entries("serviceName", "set", "kind", "changed").get(0))
@@ -135,38 +130,33 @@ class AuditIT {
 
     @Test
     void operatorCallsAreRecordedWithTheirParameters() {
-        http.send("POST", "/v3/admin/ns/service", "serviceName", "operated");
-        http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 12_000);
-        http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 10_000);
+        http.post("/v3/admin/ns/service", "serviceName", "operated").ok();
+        http.put("/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 12_000)
+                .ok();
+        http.put("/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", 10_000)
+                .ok();
         String forged = "x\"},{\"number\":1,\"kind\":\"stopped\"}\n\u0000y";
-        http.send(
-                "POST",
-                "/v1/console/namespaces",
-                "customNamespaceId",
-                "flown",
-                "namespaceName",
-                "f",
-                "namespaceDesc",
-                forged);
-        http.send(
-                "PUT",
-                "/v3/admin/ns/override",
-                "serviceName",
-                "operated",
-                "scope",
-                "address",
-                "ip",
-                "10.0.0.1",
-                "port",
-                80,
-                "enabled",
-                false,
-                "password",
-                "hidden");
-        http.exchange("DELETE", "/v3/admin/ns/service", "serviceName", "never-there");
-        http.send("GET", "/v3/admin/core/ops/backup");
+        http.post("/v1/console/namespaces", "customNamespaceId", "flown", "namespaceName", "f", "namespaceDesc", forged)
+                .ok();
+        http.put(
+                        "/v3/admin/ns/override",
+                        "serviceName",
+                        "operated",
+                        "scope",
+                        "address",
+                        "ip",
+                        "10.0.0.1",
+                        "port",
+                        80,
+                        "enabled",
+                        false,
+                        "password",
+                        "hidden")
+                .ok();
+        http.delete("/v3/admin/ns/service", "serviceName", "never-there");
+        http.get("/v3/admin/core/ops/backup").ok();
         // Refused, though the status is 200.
-        http.send("POST", "/v1/auth/users", "username", "nacos", "password", "another");
+        http.post("/v1/auth/users", "username", "nacos", "password", "another").ok();
 
         List<String> operated = entries("kind", "operated");
         assertThat(operated.stream().map(entry -> field(entry, "cause")))
@@ -189,9 +179,9 @@ class AuditIT {
     @Test
     void denialsAreRecordedWithoutPasswords() {
         for (int i = 0; i < 3; i++) {
-            http.exchange("POST", "/v1/auth/login", "username", "mallory", "password", "guess-" + i);
+            http.post("/v1/auth/login", "username", "mallory", "password", "guess-" + i);
         }
-        http.exchange("GET", "/v3/auth/user/list", "accessToken", "nobody's");
+        http.get("/v3/auth/user/list", "accessToken", "nobody's");
 
         List<String> refused = entries("kind", "refused");
         assertThat(entries("user", "mallory"))
@@ -205,11 +195,9 @@ class AuditIT {
     /** A password is guessed with any call that takes one, not only with the login. */
     @Test
     void failedBasicAuthIsRecordedUnderTheGivenUser() {
-        String guess = Base64.getEncoder().encodeToString("eve:guess".getBytes(StandardCharsets.UTF_8));
+
         for (String path : List.of("/v1/ns/operator/switches", "/v3/auth/user/list")) {
-            int status = http.anonymous(
-                            HttpRequest.newBuilder(server.url(path)).header("Authorization", "Basic " + guess))
-                    .statusCode();
+            int status = server.http().as("eve", "guess").get(path).statusCode();
             assertThat(status).isEqualTo(403);
         }
 
@@ -222,10 +210,12 @@ class AuditIT {
     void publicRoutesAreNotAuditedAsOperatorCalls() {
         String asked = "serviceName=forged&ip=10.0.0.1&port=1&namespaceDesc=" + "x".repeat(200);
         for (String path : List.of("/v3/auth/user/admin", "/v1/auth/users/admin")) {
-            HttpRequest.Builder request = HttpRequest.newBuilder(server.url(path))
-                    .header("Content-Type", "application/x-www-form-urlencoded")
-                    .POST(HttpRequest.BodyPublishers.ofString(asked));
-            assertThat(http.anonymous(request).body()).contains("409");
+            assertThat(server.http()
+                            .anonymous()
+                            .body(Http.FORM, asked)
+                            .post(path)
+                            .body())
+                    .contains("409");
         }
 
         assertThat(entries("serviceName", "forged")).isEmpty();
@@ -236,13 +226,14 @@ class AuditIT {
     @Order(Integer.MAX_VALUE) // Uses up the login attempts of this address.
     void refusalsWithNamesOfAnyLengthTakeNoMemory() {
         String name = "x".repeat(1_500_000);
-        http.send("GET", "/v1/ns/service/list", "pageNo", 1, "pageSize", 10);
+        http.get("/v1/ns/service/list", "pageNo", 1, "pageSize", 10).ok();
         long before = server.heapAfterCollection();
 
         for (int i = 0; i < 30; i++) {
-            http.anonymous(HttpRequest.newBuilder(server.url("/v3/auth/user/login"))
-                    .header("Content-Type", "application/x-www-form-urlencoded")
-                    .POST(HttpRequest.BodyPublishers.ofString("password=p&username=" + i + name)));
+            server.http()
+                    .anonymous()
+                    .body(Http.FORM, "password=p&username=" + i + name)
+                    .post("/v3/auth/user/login");
         }
 
         assertThat(server.heapAfterCollection() - before)
@@ -254,15 +245,17 @@ class AuditIT {
     @Test
     void aPageEndsWhereTheNextBegins() {
         for (int i = 0; i < 5; i++) {
-            http.send("POST", "/v1/ns/instance", "serviceName", "paged", "ip", "10.0.0." + i, "port", 80);
+            http.post("/v1/ns/instance", "serviceName", "paged", "ip", "10.0.0." + i, "port", 80)
+                    .ok();
         }
         List<String> all = entries("serviceName", "paged");
         List<String> found = new ArrayList<>();
 
-        String page = http.send("GET", PATH, "serviceName", "paged", "limit", 2);
+        String page = http.get(PATH, "serviceName", "paged", "limit", 2).ok();
         while (!matches(page).isEmpty()) {
             found.addAll(matches(page));
-            page = http.send("GET", PATH, "serviceName", "paged", "limit", 2, "before", field(page, "next"));
+            page = http.get(PATH, "serviceName", "paged", "limit", 2, "before", field(page, "next"))
+                    .ok();
         }
 
         assertThat(all).hasSize(5);
@@ -281,13 +274,13 @@ class AuditIT {
         "toMillis, 99999999999999999999"
     })
     void invalidQueryIsRejected(String name, String value) {
-        assertThat(http.exchange("GET", PATH, name, value))
+        assertThat(http.get(PATH, name, value))
                 .satisfies(answer -> assertThat(answer.statusCode()).isEqualTo(400))
                 .satisfies(answer -> assertThat(answer.body()).contains(name, value));
     }
 
     private static List<String> entries(Object... parameters) {
-        return matches(http.send("GET", PATH, parameters));
+        return matches(http.get(PATH, parameters).ok());
     }
 
     private static List<String> matches(String page) {

@@ -1,7 +1,6 @@
 package io.registry.server.e2e.access;
 
 import static io.registry.server.e2e.access.SignIns.assertAnswer;
-import static io.registry.server.e2e.access.SignIns.header;
 import static io.registry.server.e2e.access.SignIns.json;
 import static io.registry.server.e2e.access.SignIns.token;
 import static io.registry.server.testkit.TestDirectory.password;
@@ -17,18 +16,16 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.unboundid.ldap.sdk.ModificationType;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
-import java.net.URLEncoder;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +54,7 @@ class CompanyLoginTest {
     private TestProvider provider;
     private TestCluster cluster;
     private SignIns at;
-    private AdminHttp admin;
+    private Http admin;
 
     @BeforeAll
     void start() throws Exception {
@@ -73,19 +70,11 @@ class CompanyLoginTest {
                                 "--registry.access.oidc.groups-claim=groups,realm_access.roles",
                                 "--registry.access.group-roles=ops=ROLE_ADMIN,dev=apps")));
         at = new SignIns(cluster.node(0));
-        admin = new AdminHttp(cluster.node(0));
+        admin = cluster.node(0).http();
         Await.until(
                 "the role has its permission",
                 SOON,
-                () -> admin.exchange(
-                                        "POST",
-                                        "/v3/auth/permission",
-                                        "role",
-                                        "apps",
-                                        "resource",
-                                        "public:*:*",
-                                        "action",
-                                        "rw")
+                () -> admin.post("/v3/auth/permission", "role", "apps", "resource", "public:*:*", "action", "rw")
                                 .statusCode()
                         == 200);
         Await.until(
@@ -123,10 +112,7 @@ class CompanyLoginTest {
             assertThat(name(login)).isIn("ldap/nacos", "oidc/nacos");
             assertThat(login.path("tokenTtl").asInt()).isEqualTo(3600);
             assertAnswer(at.list(token(login)), 403, DENIED);
-            assertAnswer(
-                    admin.exchange("PUT", "/v3/auth/user", "username", name(login), "newPassword", "hush-local"),
-                    400,
-                    "");
+            assertAnswer(admin.put("/v3/auth/user", "username", name(login), "newPassword", "hush-local"), 400, "");
             for (String local : List.of("hush-local", "nacos", Administrator.PASSWORD)) {
                 assertAnswer(at.login(name(login), local), 403, "user not found");
             }
@@ -150,7 +136,7 @@ class CompanyLoginTest {
         String namesake = provider.jwt(provider.claims("3").claim("preferred_username", "bea"));
         assertAnswer(at.list(namesake), 403, DENIED);
         assertThat(name(byProvider("2", "Bea"))).isEqualTo("oidc/bea").isEqualTo(name(byProvider("2", "beate")));
-        admin.send("POST", "/v3/auth/role", "username", "oidc/bea", "role", "apps");
+        admin.post("/v3/auth/role", "username", "oidc/bea", "role", "apps").ok();
         assertAnswer(at.list(provider.jwt(provider.claims("2"))), 200, "");
         assertAnswer(at.list(namesake), 403, DENIED);
     }
@@ -176,20 +162,20 @@ class CompanyLoginTest {
     void theLdapTestNamesEachStepAndStoresNobody() throws Exception {
         directory.person("dora", "dev");
 
-        JsonNode report = json(admin.exchange(
-                        "POST", "/v3/auth/ldap/test", "username", "dora", "password", password("dora")))
+        JsonNode report = json(admin.post("/v3/auth/ldap/test", "username", "dora", "password", password("dora")))
                 .path("data");
 
         assertThat(report.path("ok").asBoolean()).isTrue();
         assertThat(report.findValuesAsString("step"))
                 .containsExactly("connect", "bind", "base", "user", "groups", "roles", "password");
         assertThat(report.findValuesAsString("detail")).contains("Dev", "apps");
-        assertThat(admin.send("GET", "/v3/auth/account/list")).doesNotContain("dora");
+        assertThat(admin.get("/v3/auth/account/list").ok()).doesNotContain("dora");
         assertAnswer(
-                admin.post("/v3/auth/ldap/test", "username=dora&password=hush"),
+                admin.body(Http.FORM, "username=dora&password=hush").post("/v3/auth/ldap/test"),
                 200,
                 "\"step\":\"password\",\"ok\":false");
-        assertAnswer(admin.post("/v3/auth/ldap/test", "password=hush"), 400, "only together with username");
+        assertAnswer(
+                admin.body(Http.FORM, "password=hush").post("/v3/auth/ldap/test"), 400, "only together with username");
     }
 
     @Test
@@ -198,15 +184,15 @@ class CompanyLoginTest {
             SignIns one = new SignIns(cluster.node(first));
             provider.expect("emil" + first, Map.of("realm_access", Map.of("roles", List.of("dev"))));
 
-            HttpResponse<String> callback = new SignIns(cluster.node(1 - first)).callback(one.visitProvider());
-            HttpResponse<String> collected = one.collect(callback);
+            Response callback = new SignIns(cluster.node(1 - first)).callback(one.visitProvider());
+            Response collected = one.collect(callback);
 
             assertAnswer(one.list(token(json(collected))), 200, "");
-            assertThat(header(callback, "Location")).isEqualTo(SignIns.CONSOLE + "#/?login=oidc");
-            assertThat(header(callback, "Set-Cookie"))
+            assertThat(callback.header("Location")).isEqualTo(SignIns.CONSOLE + "#/?login=oidc");
+            assertThat(callback.header("Set-Cookie"))
                     .startsWith("__Host-")
                     .contains("HttpOnly", "Secure", "SameSite=Lax");
-            assertThat(header(collected, "Set-Cookie")).contains("Max-Age=0");
+            assertThat(collected.header("Set-Cookie")).contains("Max-Age=0");
             assertAnswer(one.send("GET", "/v3/auth/account", "Cookie", SignIns.cookie(callback)), 403, "needs a login");
         }
         assertThat(provider.requests("authorize").get(0).getUrl().queryParameter("code_challenge_method"))
@@ -334,8 +320,7 @@ class CompanyLoginTest {
         assertAnswer(
                 at.send(
                         "GET",
-                        "/eureka/apps?username=gina&password="
-                                + URLEncoder.encode(password("gina"), StandardCharsets.UTF_8),
+                        "/eureka/apps?username=gina&password=" + Http.encode(password("gina")),
                         "Accept",
                         "application/json"),
                 200,
@@ -418,19 +403,20 @@ class CompanyLoginTest {
             }
 
             String[] users = {"oidc/hana", "ldap/hana", "oidc/pipeline"};
-            assertThat(admin.send(
-                            "GET",
-                            "/v3/admin/cs/history/list",
-                            "groupName",
-                            "G",
-                            "dataId",
-                            "app",
-                            "pageNo",
-                            1,
-                            "pageSize",
-                            10))
+            assertThat(admin.get(
+                                    "/v3/admin/cs/history/list",
+                                    "groupName",
+                                    "G",
+                                    "dataId",
+                                    "app",
+                                    "pageNo",
+                                    1,
+                                    "pageSize",
+                                    10)
+                            .ok())
                     .contains(users);
-            Supplier<String> audit = () -> admin.send("GET", "/v3/admin/core/ops/flight", "limit", 1000);
+            Supplier<String> audit =
+                    () -> admin.get("/v3/admin/core/ops/flight", "limit", 1000).ok();
             Await.until("the audit log is written", SOON, () -> audit.get().contains("oidc/pipeline"));
             assertThat(audit.get()).contains(users).contains("/v1/auth/oidc/callback");
             assertThat(audit.get() + log.all())

@@ -5,14 +5,13 @@ import static io.registry.server.e2e.access.SignIns.json;
 import static io.registry.server.e2e.access.SignIns.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,7 @@ class HangingLoginSourcesTest {
             provider.network().silence();
             try (TestServer server = start(link, provider, "mode=required", "60s")) {
                 SignIns at = new SignIns(server);
-                List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
+                List<CompletableFuture<Response>> calls = new ArrayList<>();
                 for (int i = 0; i < 45; i++) {
                     calls.add(at.start("POST", "/v1/auth/login?password=hush&username=user" + i));
                     calls.add(at.start("GET", "/v3/auth/user/list?accessToken=" + jwt));
@@ -83,9 +82,7 @@ class HangingLoginSourcesTest {
                 Await.until(
                         "the first load has failed",
                         SOON,
-                        () -> new AdminHttp(server)
-                                .send("GET", "/v3/auth/source/list")
-                                .contains("timed out"));
+                        () -> server.http().get("/v3/auth/source/list").ok().contains("timed out"));
 
                 assertAnswer(at.login("alice", "hush"), 503, "timed out after 200 ms");
                 assertAnswer(at.send("GET", "/v1/auth/oidc/login"), 503, "openid-configuration: timed out");
@@ -106,7 +103,7 @@ class HangingLoginSourcesTest {
                         "--registry.access.oidc.timeout=" + timeout)));
     }
 
-    private static long waiting(List<CompletableFuture<HttpResponse<String>>> calls) {
+    private static long waiting(List<CompletableFuture<Response>> calls) {
         return calls.stream().filter(call -> !call.isDone()).count();
     }
 }

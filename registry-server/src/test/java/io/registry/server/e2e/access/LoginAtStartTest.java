@@ -3,9 +3,9 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.unboundid.ldap.sdk.LDAPException;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
 import java.io.UncheckedIOException;
@@ -24,7 +24,7 @@ class LoginAtStartTest {
         try (TestDirectory directory = new TestDirectory();
                 TestServer server =
                         TestServer.start(TestDirectory.options(directory.port(), "--registry.access.mode=required"))) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             server.stop();
             server.deleteData();
 
@@ -40,12 +40,12 @@ class LoginAtStartTest {
     }
 
     /** Returns no status while the port is closed. */
-    private static List<Integer> statuses(AdminHttp http) {
+    private static List<Integer> statuses(Http http) {
         try {
             return List.of(
-                    http.exchange("GET", "/v3/auth/user/list").statusCode(),
-                    http.exchange("GET", "/v1/console/namespaces").statusCode(),
-                    http.exchange("POST", "/v1/auth/login", "username", "nacos", "password", Administrator.PASSWORD)
+                    http.get("/v3/auth/user/list").statusCode(),
+                    http.get("/v1/console/namespaces").statusCode(),
+                    http.post("/v1/auth/login", "username", "nacos", "password", Administrator.PASSWORD)
                             .statusCode());
         } catch (UncheckedIOException e) {
             assertThat(e).hasCauseInstanceOf(ConnectException.class);

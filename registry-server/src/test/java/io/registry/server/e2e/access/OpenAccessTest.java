@@ -3,12 +3,12 @@ package io.registry.server.e2e.access;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,16 +22,16 @@ class OpenAccessTest {
     private static final String TOKEN = "a.b.c";
 
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
 
     OpenAccessTest(TestServer server) {
         this.server = server;
-        this.http = new AdminHttp(server);
+        this.http = server.http();
     }
 
     @Test
     void failedLoginDoesNotReturn200() {
-        HttpResponse<String> answer = http.post("/v1/auth/users/login?username=u", "password=wrong&");
+        Response answer = http.body(Http.FORM, "password=wrong&").post("/v1/auth/users/login?username=u");
 
         assertThat(answer.statusCode()).isEqualTo(403);
         assertThat(answer.body()).startsWith("user not found!");
@@ -48,7 +48,8 @@ class OpenAccessTest {
                     "InstanceResponse",
                     client.connection().request("InstanceRequest", body, Map.of("accessToken", TOKEN, "app", "x")));
             assertThat(client.query(service).addresses()).containsExactly("10.0.0.1:1");
-            assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", "G1@@" + service, "accessToken", TOKEN))
+            assertThat(http.get("/v1/ns/instance/list", "serviceName", "G1@@" + service, "accessToken", TOKEN)
+                            .ok())
                     .contains("\"10.0.0.1\"");
         }
     }

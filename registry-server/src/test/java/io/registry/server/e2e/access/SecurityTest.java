@@ -3,8 +3,9 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -15,10 +16,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,6 @@ class SecurityTest {
 
     private static final String LIST = "/v1/ns/instance/list?serviceName=orders";
     private static final String USERS = "/v3/auth/user/list";
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static TestServer server;
 
@@ -44,7 +42,7 @@ class SecurityTest {
     static void start() {
         server = TestServer.start("--registry.access.clients=required", "--registry.access.metrics=required");
         // Whose password was right before is not kept waiting by the floods of others.
-        assertThat(asAdministrator(LIST).statusCode()).isEqualTo(200);
+        assertThat(server.http().get(LIST).statusCode()).isEqualTo(200);
     }
 
     @AfterAll
@@ -71,20 +69,18 @@ class SecurityTest {
     void serverUserAgentGrantsNoPrivilege() {
         overriddenStatus("DOWN");
         try {
-            HttpResponse<String> list =
-                    send(Administrator.request(server.url(LIST)).header("User-Agent", "Nacos-Server:v2.5.1"));
+            Response list =
+                    server.http().header("User-Agent", "Nacos-Server:v2.5.1").get(LIST);
 
             assertThat(list.statusCode()).isEqualTo(503);
         } finally {
             overriddenStatus("null");
         }
-        assertThat(asAdministrator(LIST).statusCode()).isEqualTo(200);
+        assertThat(server.http().get(LIST).statusCode()).isEqualTo(200);
     }
 
     private static void overriddenStatus(String status) {
-        HttpResponse<String> answer = send(Administrator.request(
-                        server.url("/v1/ns/operator/switches?entry=overriddenServerStatus&value=" + status))
-                .PUT(HttpRequest.BodyPublishers.noBody()));
+        Response answer = server.http().put("/v1/ns/operator/switches?entry=overriddenServerStatus&value=" + status);
         assertThat(answer.body()).isEqualTo("ok");
     }
 
@@ -93,7 +89,7 @@ class SecurityTest {
         for (String path : List.of(
                 "/v1/cs/ops/derby?sql=select%201",
                 "/v1/cs/ops/data/removal", "/v3/admin/cs/ops/derby?sql=select%201")) {
-            assertThat(asAdministrator(path).statusCode()).isIn(404, 501);
+            assertThat(server.http().get(path).statusCode()).isIn(404, 501);
         }
     }
 
@@ -104,8 +100,7 @@ class SecurityTest {
         // 429 where another test has tried too many.
         assertThat(post("/v1/auth/login?username=nacos&password=nacos").statusCode())
                 .isIn(403, 429);
-        HttpResponse<String> user = send(Administrator.request(server.url("/v3/auth/user?username=u&password=nacos"))
-                .POST(HttpRequest.BodyPublishers.noBody()));
+        Response user = server.http().post("/v3/auth/user?username=u&password=nacos");
         assertThat(user.statusCode()).isEqualTo(400);
     }
 
@@ -147,7 +142,7 @@ class SecurityTest {
     @Test
     void noCallShowsAHash() {
         for (String path : List.of("/v1/auth/users?pageNo=1&pageSize=10", USERS + "?pageNo=1&pageSize=10")) {
-            HttpResponse<String> users = asAdministrator(path);
+            Response users = server.http().get(path);
 
             assertThat(users.body()).contains("\"nacos\"").doesNotContain("$2");
         }
@@ -171,7 +166,7 @@ class SecurityTest {
 
     @Test
     void theNameAndPasswordOfANewUserAreNoLogin() {
-        HttpResponse<String> answer = post("/v1/auth/users?username=nacos&password=" + password());
+        Response answer = post("/v1/auth/users?username=nacos&password=" + password());
 
         assertRefused(answer, "user not found!");
     }
@@ -181,11 +176,11 @@ class SecurityTest {
     void searchTermIsNotARegularExpression() {
         assertThat(post("/v1/ns/service?serviceName=" + "a".repeat(40) + "!").statusCode())
                 .isEqualTo(403);
-        AdminHttp http = new AdminHttp(server);
-        http.send("POST", "/v1/ns/service", "serviceName", "a".repeat(40) + "-");
+        Http http = server.http();
+        http.post("/v1/ns/service", "serviceName", "a".repeat(40) + "-").ok();
 
-        String found =
-                http.send("GET", "/v1/ns/catalog/services", "pageNo", 1, "pageSize", 10, "serviceNameParam", "(a+)+$");
+        String found = http.get("/v1/ns/catalog/services", "pageNo", 1, "pageSize", 10, "serviceNameParam", "(a+)+$")
+                .ok();
 
         assertThat(found).contains("\"count\":0");
     }
@@ -222,10 +217,9 @@ class SecurityTest {
 
     @Test
     void thePasswordOfACheckerIsNotKept() {
-        AdminHttp http = new AdminHttp(server);
-        http.send("POST", "/v1/ns/service", "serviceName", "s19");
-        HttpResponse<String> set = http.exchange(
-                "PUT",
+        Http http = server.http();
+        http.post("/v1/ns/service", "serviceName", "s19").ok();
+        Response set = http.put(
                 "/v1/ns/cluster",
                 "serviceName",
                 "s19",
@@ -239,8 +233,7 @@ class SecurityTest {
                 "{\"type\":\"MYSQL\",\"user\":\"u\",\"pwd\":\"a-clear-password\",\"cmd\":\"select 1\"}");
 
         assertThat(set.body()).doesNotContain("a-clear-password");
-        assertThat(http.exchange("GET", "/v1/ns/catalog/service", "serviceName", "s19")
-                        .body())
+        assertThat(http.get("/v1/ns/catalog/service", "serviceName", "s19").body())
                 .doesNotContain("a-clear-password");
         assertThat(server.log()).doesNotContain("a-clear-password");
     }
@@ -250,11 +243,12 @@ class SecurityTest {
     void noClientGetsPushesThatItDidNotRequest() throws IOException {
         try (DatagramSocket victim = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
             victim.setSoTimeout(1_500);
-            new AdminHttp(server).send("POST", "/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80);
-            HttpResponse<String> list = send(Administrator.request(
-                            server.url("/v1/ns/instance/list?serviceName=aimed&clientIP=127.0.0.2&udpPort="
-                                    + victim.getLocalPort()))
-                    .header("User-Agent", "Nacos-Java-Client:v1.4.6"));
+            server.http()
+                    .post("/v1/ns/instance", "serviceName", "aimed", "ip", "10.0.0.1", "port", 80)
+                    .ok();
+            Response list = server.http()
+                    .header("User-Agent", "Nacos-Java-Client:v1.4.6")
+                    .get("/v1/ns/instance/list?serviceName=aimed&clientIP=127.0.0.2&udpPort=" + victim.getLocalPort());
             assertThat(list.body()).contains("10.0.0.1");
 
             assertThatThrownBy(() -> victim.receive(new DatagramPacket(new byte[2048], 2048)))
@@ -264,10 +258,12 @@ class SecurityTest {
 
     @Test
     void noClientSubscribesWithoutPermission() {
-        HttpResponse<String> list = get(LIST + "&udpPort=9999", "User-Agent", "Nacos-Java-Client:v1.4.6");
+        Response list = get(LIST + "&udpPort=9999", "User-Agent", "Nacos-Java-Client:v1.4.6");
 
         assertRefused(list, "user not found!");
-        assertThat(new AdminHttp(server).send("GET", "/v1/ns/service/subscribers", "serviceName", "orders"))
+        assertThat(server.http()
+                        .get("/v1/ns/service/subscribers", "serviceName", "orders")
+                        .ok())
                 .contains("\"count\":0");
     }
 
@@ -282,7 +278,7 @@ class SecurityTest {
                 "/no/such/path",
             })
     void errorsRevealNoInternals(String path) {
-        HttpResponse<String> answer = asAdministrator(path);
+        Response answer = server.http().get(path);
 
         assertThat(answer.statusCode()).isIn(400, 404);
         assertThat(answer.body()).doesNotContain("Exception", "java.", "io.registry", "springframework", "\tat ");
@@ -291,31 +287,32 @@ class SecurityTest {
     /** What others have stored comes as data and never as a page. */
     @Test
     void nothingThatIsStoredComesAsAPage() {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         String script = "<script>alert(1)</script>";
-        http.exchange("POST", "/v1/console/namespaces", "customNamespaceId", "s22", "namespaceName", script);
-        http.send(
-                "POST",
-                "/v1/ns/instance",
-                "serviceName",
-                "s22",
-                "ip",
-                "10.0.0.1",
-                "port",
-                80,
-                "metadata",
-                "{\"k\":\"" + script + "\"}");
+        http.post("/v1/console/namespaces", "customNamespaceId", "s22", "namespaceName", script);
+        http.post(
+                        "/v1/ns/instance",
+                        "serviceName",
+                        "s22",
+                        "ip",
+                        "10.0.0.1",
+                        "port",
+                        80,
+                        "metadata",
+                        "{\"k\":\"" + script + "\"}")
+                .ok();
 
         for (String path : List.of("/v1/console/namespaces", "/v1/ns/instance/list?serviceName=s22")) {
-            assertThat(asAdministrator(path)
+            assertThat(server.http()
+                            .get(path)
                             .headers()
                             .firstValue("Content-Type")
                             .orElse(""))
                     .as(path)
                     .startsWith("application/json");
         }
-        assertThat(asAdministrator("/").body()).doesNotContain(script);
-        assertThat(asAdministrator("/no" + "%3Cscript%3E").body()).doesNotContain("<script>");
+        assertThat(server.http().get("/").body()).doesNotContain(script);
+        assertThat(server.http().get("/no" + "%3Cscript%3E").body()).doesNotContain("<script>");
     }
 
     @Test
@@ -328,51 +325,42 @@ class SecurityTest {
 
     @Test
     void floodsOfTokensAndOfLoginsLeaveTheNodeToOthers() {
-        List<CompletableFuture<HttpResponse<String>>> flood = new ArrayList<>();
+        List<CompletableFuture<Response>> flood = new ArrayList<>();
+        Http strangers = server.http().anonymous().ownConnections().timeout(Duration.ofMinutes(5));
         for (int i = 0; i < 300; i++) {
-            flood.add(HTTP.sendAsync(
-                    HttpRequest.newBuilder(server.url("/v1/auth/login?username=user" + i % 40 + "&password=" + i))
-                            .POST(HttpRequest.BodyPublishers.noBody())
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString()));
-            flood.add(HTTP.sendAsync(
-                    HttpRequest.newBuilder(server.url(LIST))
-                            .header("accessToken", "a.b." + i)
-                            .build(),
-                    HttpResponse.BodyHandlers.ofString()));
+            flood.add(strangers.start("POST", "/v1/auth/login?username=user" + i % 40 + "&password=" + i));
+            flood.add(strangers.header("accessToken", "a.b." + i).start("GET", LIST));
         }
 
-        assertThat(asAdministrator(LIST).statusCode()).isEqualTo(200);
-        for (CompletableFuture<HttpResponse<String>> each : flood) {
+        assertThat(server.http().get(LIST).statusCode()).isEqualTo(200);
+        for (CompletableFuture<Response> each : flood) {
             assertThat(each.join().statusCode()).isIn(403, 429, 503);
         }
-        assertThat(asAdministrator(LIST).statusCode()).isEqualTo(200);
+        assertThat(server.http().get(LIST).statusCode()).isEqualTo(200);
     }
 
     /** As long as clients need not log in, it is listed who would be refused. */
     @Test
     void reportModeListsWouldBeDenials() {
         try (TestServer shadow = TestServer.start("--registry.access.clients=report")) {
-            AdminHttp http = new AdminHttp(shadow);
-            HttpResponse<String> register =
-                    send(HttpRequest.newBuilder(shadow.url("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=1"))
-                            .POST(HttpRequest.BodyPublishers.noBody()));
+            Http http = shadow.http();
+            Response register = shadow.http().anonymous().post("/v1/ns/instance?serviceName=orders&ip=10.0.0.1&port=1");
             assertThat(register.body()).isEqualTo("ok");
             try (NamingClient client = NamingClient.on(shadow.port())) {
                 assertThat(client.query("carts").addresses()).isEmpty();
                 assertThat(client.query("carts").addresses()).isEmpty();
             }
 
-            String report = http.send("GET", "/v3/admin/core/access/report");
+            String report = http.get("/v3/admin/core/access/report").ok();
             assertThat(report)
                     .contains("\"count\":3,\"unlisted\":0")
                     .contains("{\"user\":\"\",\"address\":\"127.0.0.1\",\"action\":\"discover\","
                             + "\"resource\":\"public:G1:naming/carts\",\"reason\":\"user not found!")
                     .contains("\"count\":2,")
                     .contains("\"action\":\"register\",\"resource\":\"public:DEFAULT_GROUP:naming/orders\"");
-            assertThat(http.send("GET", "/actuator/prometheus")).contains("registry_access_reported_total 3.0");
-            http.send("DELETE", "/v3/admin/core/access/report");
-            assertThat(http.send("GET", "/v3/admin/core/access/report")).contains("\"refusals\":[]");
+            assertThat(http.get("/actuator/prometheus").ok()).contains("registry_access_reported_total 3.0");
+            http.delete("/v3/admin/core/access/report").ok();
+            assertThat(http.get("/v3/admin/core/access/report").ok()).contains("\"refusals\":[]");
         }
     }
 
@@ -380,26 +368,17 @@ class SecurityTest {
         return Administrator.PASSWORD.replace(" ", "%20");
     }
 
-    private static void assertRefused(HttpResponse<String> answer, String why) {
+    private static void assertRefused(Response answer, String why) {
         assertThat(answer.body()).contains("\"error\":\"Forbidden\",\"message\":\"" + why);
         assertThat(answer.statusCode()).isEqualTo(403);
     }
 
-    private static HttpResponse<String> get(String pathAndQuery, String header, String value) {
-        return send(HttpRequest.newBuilder(server.url(pathAndQuery)).header(header, value));
+    private static Response get(String pathAndQuery, String header, String value) {
+        return server.http().anonymous().header(header, value).get(pathAndQuery);
     }
 
-    private static HttpResponse<String> asAdministrator(String pathAndQuery) {
-        return send(Administrator.request(server.url(pathAndQuery)));
-    }
-
-    private static HttpResponse<String> post(String pathAndQuery) {
-        return send(HttpRequest.newBuilder(server.url(pathAndQuery)).POST(HttpRequest.BodyPublishers.noBody()));
-    }
-
-    private static HttpResponse<String> send(HttpRequest.Builder request) {
-        return HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-                .join();
+    private static Response post(String pathAndQuery) {
+        return server.http().anonymous().post(pathAndQuery);
     }
 
     private static String raw(String request) throws IOException {

@@ -2,8 +2,8 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -51,8 +51,10 @@ class TlsClusterIT {
                     assertEncrypted(members);
                 }
             }
-            assertThat(new AdminHttp(members.get(0))
-                            .send("GET", "/v1/ns/instance/list", "serviceName", "p-at-optional-0"))
+            assertThat(members.get(0)
+                            .http()
+                            .get("/v1/ns/instance/list", "serviceName", "p-at-optional-0")
+                            .ok())
                     .as("what was registered at the first step")
                     .contains("\"10.0.0.2\"");
         }
@@ -73,17 +75,19 @@ class TlsClusterIT {
     /** An ephemeral instance goes over the cluster port, a persistent one over the Raft port. */
     private static void assertReachesAll(String service, TestServer by, List<TestServer> members) {
         String path = "/v1/ns/instance";
-        new AdminHttp(by).send("POST", path, "serviceName", service, "ip", "10.0.0.1", "port", 80);
-        new AdminHttp(by)
-                .send("POST", path, "serviceName", "p-" + service, "ip", "10.0.0.2", "port", 80, "ephemeral", false);
+        by.http()
+                .post(path, "serviceName", service, "ip", "10.0.0.1", "port", 80)
+                .ok();
+        by.http()
+                .post(path, "serviceName", "p-" + service, "ip", "10.0.0.2", "port", 80, "ephemeral", false)
+                .ok();
         for (TestServer member : members) {
-            AdminHttp http = new AdminHttp(member);
+            Http http = member.http();
             for (String each : List.of(service, "p-" + service)) {
                 Await.until(
                         each + " is seen by " + member.address(),
                         PATIENCE,
-                        () -> http.send("GET", path + "/list", "serviceName", each)
-                                .contains("\"10.0.0."));
+                        () -> http.get(path + "/list", "serviceName", each).ok().contains("\"10.0.0."));
             }
         }
     }
@@ -93,10 +97,8 @@ class TlsClusterIT {
             String connections = "registry_tls_" + port + "_connections_total{kind=";
             double encrypted = 0;
             for (TestServer member : members) {
-                List<String> figures = new AdminHttp(member)
-                        .send("GET", "/actuator/prometheus")
-                        .lines()
-                        .toList();
+                List<String> figures =
+                        member.http().get("/actuator/prometheus").ok().lines().toList();
                 String begin = connections + "\"tls\"} ";
                 encrypted += figures.stream()
                         .filter(line -> line.startsWith(begin))

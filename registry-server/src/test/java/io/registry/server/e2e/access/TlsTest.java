@@ -9,9 +9,9 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.AnyCertificate;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
@@ -19,10 +19,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,7 +97,9 @@ class TlsTest {
 
             assertThat(http.getAllInstances("over-http")).hasSize(1);
         }
-        assertThat(status(URI.create("http://" + server.address() + "/nacos/v1/ns/service/list?pageNo=1&pageSize=1")))
+        assertThat(Http.at("http://" + server.address())
+                        .get("/nacos/v1/ns/service/list?pageNo=1&pageSize=1")
+                        .statusCode())
                 .isEqualTo(400);
     }
 
@@ -159,7 +157,7 @@ class TlsTest {
                 assertThat(known.getAllInstances("strict")).hasSize(1);
             }
             assertThat(answerToPlain(strict.port() + 1000)).isEmpty();
-            assertThat(new AdminHttp(strict).send("GET", "/actuator/prometheus").lines())
+            assertThat(strict.http().get("/actuator/prometheus").ok().lines())
                     .contains("registry_tls_grpc_connections_total{kind=\"refused\"} 1.0")
                     .anyMatch(line -> line.startsWith("registry_tls_expires_seconds 1"));
         }
@@ -241,24 +239,10 @@ class TlsTest {
 
     /** Returns the metric that shows whether the files are unusable. */
     private static String failing() {
-        HttpRequest request =
-                HttpRequest.newBuilder(server.url("/actuator/prometheus")).build();
-        String figures = HttpClient.newBuilder()
-                .sslContext(AnyCertificate.context())
-                .build()
-                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        String figures = server.http().anonymous().get("/actuator/prometheus").body();
         return figures.lines()
                 .filter(line -> line.startsWith("registry_tls_failing"))
                 .findFirst()
                 .orElse("none");
-    }
-
-    private static int status(URI uri) {
-        return HttpClient.newHttpClient()
-                .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
-                .join()
-                .statusCode();
     }
 }

@@ -2,8 +2,8 @@ package io.registry.server.e2e.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrustedProxyTest {
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
         server = TestServer.start("--registry.access.trusted-proxies=127.0.0.1,127.0.0.2,::1");
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -64,6 +64,6 @@ class TrustedProxyTest {
     }
 
     private static String audit(String service) {
-        return http.send("GET", "/v3/admin/core/ops/flight", "serviceName", service);
+        return http.get("/v3/admin/core/ops/flight", "serviceName", service).ok();
     }
 }

@@ -2,9 +2,9 @@ package io.registry.server.e2e.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,13 +20,14 @@ class AliasesAndLogLevelsIT {
     private static final String FALSE = "{\"code\":0,\"message\":\"success\",\"data\":false}";
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
         server = TestServer.start();
-        http = new AdminHttp(server);
-        assertThat(http.post("/v1/ns/instance", "serviceName=orders&ip=10.0.0.1&port=1&ephemeral=false")
+        http = server.http();
+        assertThat(http.body(Http.FORM, "serviceName=orders&ip=10.0.0.1&port=1&ephemeral=false")
+                        .post("/v1/ns/instance")
                         .body())
                 .isEqualTo("ok");
     }
@@ -54,79 +55,82 @@ class AliasesAndLogLevelsIT {
             "serviceName", "orders", "namespaceId", "public", "pageNo", 1, "pageSize", 10, "serviceNameParam", ""
         };
 
-        HttpResponse<String> answer = http.exchange("GET", second, parameters);
+        Response answer = http.get(second, parameters);
 
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body())
-                .isEqualTo(http.exchange("GET", first, parameters).body());
+        assertThat(answer.body()).isEqualTo(http.get(first, parameters).body());
     }
 
     @Test
     void aConsoleKeepsServices() {
         String path = "/v3/console/ns/service";
-        assertThat(http.post(path, "serviceName=kept&protectThreshold=0.5").body())
+        assertThat(http.body(Http.FORM, "serviceName=kept&protectThreshold=0.5")
+                        .post(path)
+                        .body())
                 .isEqualTo(DONE);
-        assertThat(http.send("PUT", path, "serviceName", "kept", "protectThreshold", "0.25"))
+        assertThat(http.put(path, "serviceName", "kept", "protectThreshold", "0.25")
+                        .ok())
                 .isEqualTo(DONE);
-        assertThat(http.send(
-                        "PUT",
-                        path + "/cluster",
-                        "serviceName",
-                        "orders",
-                        "clusterName",
-                        "DEFAULT",
-                        "checkPort",
-                        81,
-                        "useInstancePort4Check",
-                        false,
-                        "healthChecker",
-                        "{\"type\":\"TCP\"}"))
+        assertThat(http.put(
+                                path + "/cluster",
+                                "serviceName",
+                                "orders",
+                                "clusterName",
+                                "DEFAULT",
+                                "checkPort",
+                                81,
+                                "useInstancePort4Check",
+                                false,
+                                "healthChecker",
+                                "{\"type\":\"TCP\"}")
+                        .ok())
                 .isEqualTo(DONE);
 
-        assertThat(http.send("GET", path, "serviceName", "kept")).contains("\"protectThreshold\":0.25");
-        assertThat(http.send("GET", path, "serviceName", "orders")).contains("\"type\":\"TCP\"");
+        assertThat(http.get(path, "serviceName", "kept").ok()).contains("\"protectThreshold\":0.25");
+        assertThat(http.get(path, "serviceName", "orders").ok()).contains("\"type\":\"TCP\"");
 
-        assertThat(http.send("DELETE", path, "serviceName", "kept")).isEqualTo(DONE);
-        assertThat(http.exchange("GET", path, "serviceName", "kept").statusCode())
-                .isEqualTo(400);
+        assertThat(http.delete(path, "serviceName", "kept").ok()).isEqualTo(DONE);
+        assertThat(http.get(path, "serviceName", "kept").statusCode()).isEqualTo(400);
     }
 
     @Test
     void aConsoleSetsTheAttributesOfAnInstance() {
-        assertThat(http.send(
-                        "PUT",
-                        "/v3/console/ns/instance",
-                        "serviceName",
-                        "orders",
-                        "ip",
-                        "10.0.0.1",
-                        "port",
-                        1,
-                        "weight",
-                        7,
-                        "ephemeral",
-                        false))
+        assertThat(http.put(
+                                "/v3/console/ns/instance",
+                                "serviceName",
+                                "orders",
+                                "ip",
+                                "10.0.0.1",
+                                "port",
+                                1,
+                                "weight",
+                                7,
+                                "ephemeral",
+                                false)
+                        .ok())
                 .isEqualTo(DONE);
 
-        assertThat(http.send("GET", "/v3/admin/ns/instance", "serviceName", "orders", "ip", "10.0.0.1", "port", 1))
+        assertThat(http.get("/v3/admin/ns/instance", "serviceName", "orders", "ip", "10.0.0.1", "port", 1)
+                        .ok())
                 .contains("\"weight\":7.0");
     }
 
     @Test
     void aConsoleKeepsNamespaces() {
         String path = "/v3/console/core/namespace";
-        assertThat(http.send("GET", path + "/exist", "customNamespaceId", "n7")).isEqualTo(FALSE);
-        assertThat(http.post(path, "customNamespaceId=n7&namespaceId=n7&namespaceName=seven")
+        assertThat(http.get(path + "/exist", "customNamespaceId", "n7").ok()).isEqualTo(FALSE);
+        assertThat(http.body(Http.FORM, "customNamespaceId=n7&namespaceId=n7&namespaceName=seven")
+                        .post(path)
                         .body())
                 .isEqualTo(TRUE);
-        assertThat(http.send("GET", path + "/exist", "customNamespaceId", "n7")).isEqualTo(TRUE);
-        assertThat(http.send("PUT", path, "namespaceId", "n7", "namespaceName", "VII"))
+        assertThat(http.get(path + "/exist", "customNamespaceId", "n7").ok()).isEqualTo(TRUE);
+        assertThat(http.put(path, "namespaceId", "n7", "namespaceName", "VII").ok())
                 .isEqualTo(TRUE);
 
-        assertThat(http.send("GET", path, "namespaceId", "n7")).contains("\"namespaceShowName\":\"VII\"");
+        assertThat(http.get(path, "namespaceId", "n7").ok()).contains("\"namespaceShowName\":\"VII\"");
 
-        assertThat(http.send("DELETE", path, "namespaceId", "n7")).isEqualTo(TRUE);
-        assertThat(http.send("GET", path + "/exist", "customNamespaceId", "n7")).isEqualTo(FALSE);
+        assertThat(http.delete(path, "namespaceId", "n7").ok()).isEqualTo(TRUE);
+        assertThat(http.get(path + "/exist", "customNamespaceId", "n7").ok()).isEqualTo(FALSE);
     }
 
     @ParameterizedTest
@@ -153,27 +157,23 @@ class AliasesAndLogLevelsIT {
     void unknownLoggerOrLevelIsRejected() {
         String text = "Parameter 'logName': com.example.Other (expected: one of http, naming-distro, naming-event,"
                 + " naming-main, naming-push, registry, remote)";
-        HttpResponse<String> first =
-                http.exchange("PUT", "/v1/ns/operator/log", "logName", "com.example.Other", "logLevel", "INFO");
+        Response first = http.put("/v1/ns/operator/log", "logName", "com.example.Other", "logLevel", "INFO");
         assertThat(first.statusCode()).isEqualTo(400);
         assertThat(first.body()).isEqualTo(text);
-        HttpResponse<String> third =
-                http.exchange("PUT", "/v3/admin/ns/ops/log", "logName", "com.example.Other", "logLevel", "INFO");
+        Response third = http.put("/v3/admin/ns/ops/log", "logName", "com.example.Other", "logLevel", "INFO");
         assertThat(third.statusCode()).isEqualTo(400);
         assertThat(third.body()).contains(text);
 
-        HttpResponse<String> level =
-                http.exchange("PUT", "/v1/ns/operator/log", "logName", "registry", "logLevel", "LOUD");
+        Response level = http.put("/v1/ns/operator/log", "logName", "registry", "logLevel", "LOUD");
         assertThat(level.statusCode()).isEqualTo(400);
         assertThat(level.body())
                 .isEqualTo("Parameter 'logLevel': LOUD (expected: one of ERROR, WARN, INFO, DEBUG, TRACE)");
-        assertThat(http.exchange("PUT", "/v1/ns/operator/log", "logName", "registry")
-                        .statusCode())
+        assertThat(http.put("/v1/ns/operator/log", "logName", "registry").statusCode())
                 .isEqualTo(400);
     }
 
     private static void level(String path, String name, String level) {
-        String answer = http.send("PUT", path, "logName", name, "logLevel", level);
+        String answer = http.put(path, "logName", name, "logLevel", level).ok();
         assertThat(answer).isEqualTo(path.startsWith("/v1/") ? "ok" : DONE);
     }
 

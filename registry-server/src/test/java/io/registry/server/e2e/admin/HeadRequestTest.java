@@ -2,11 +2,10 @@ package io.registry.server.e2e.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HeadRequestTest {
 
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
 
     HeadRequestTest(TestServer server) {
         this.server = server;
-        this.http = new AdminHttp(server);
+        this.http = server.http();
     }
 
     @ParameterizedTest
@@ -36,9 +35,9 @@ class HeadRequestTest {
                 "/v1/ns/instance"
             })
     void headIsAnsweredLikeGetWithoutTheBody(String path) {
-        HttpResponse<String> get = http.exchange("GET", path);
+        Response get = http.get(path);
 
-        HttpResponse<String> head = http.exchange("HEAD", path);
+        Response head = http.exchange("HEAD", path);
 
         assertThat(head.statusCode()).isEqualTo(get.statusCode()).isIn(200, 400);
         assertThat(head.body()).isEmpty();
@@ -55,9 +54,10 @@ class HeadRequestTest {
 
     @Test
     void headNeedsThePermissionOfGet() {
-        HttpRequest.Builder request = HttpRequest.newBuilder(server.url("/v3/auth/user/list?pageNo=1&pageSize=1"))
-                .method("HEAD", HttpRequest.BodyPublishers.noBody());
-
-        assertThat(http.anonymous(request).statusCode()).isEqualTo(403);
+        assertThat(server.http()
+                        .anonymous()
+                        .exchange("HEAD", "/v3/auth/user/list?pageNo=1&pageSize=1")
+                        .statusCode())
+                .isEqualTo(403);
     }
 }

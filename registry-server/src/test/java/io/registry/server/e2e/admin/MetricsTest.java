@@ -3,7 +3,7 @@ package io.registry.server.e2e.admin;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.Tag;
@@ -17,11 +17,11 @@ class MetricsTest {
     void metricsTrackClientsAndPrometheusDiscoveryCanBeDisabled() {
         try (TestServer server = TestServer.start("--registry.prometheus-sd.enabled=false");
                 NamingClient client = NamingClient.on(server.port())) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             ok("InstanceResponse", client.register("orders", "192.0.2.7", 80));
             client.connection().request(new byte[] {0x1a, 0x00});
 
-            assertThat(http.send("GET", "/actuator/prometheus").lines())
+            assertThat(http.get("/actuator/prometheus").ok().lines())
                     .contains(
                             "registry_grpc_requests_total{type=\"InstanceRequest\"} 1.0",
                             "registry_grpc_rejections_total{reason=\"unknown-type\"} 1.0",
@@ -30,31 +30,33 @@ class MetricsTest {
                             "registry_instances 1.0",
                             "registry_connections 1.0",
                             "nacos_monitor{module=\"naming\",name=\"ipCount\"} 1.0");
-            assertThat(http.exchange("GET", "/prometheus").statusCode()).isEqualTo(404);
+            assertThat(http.get("/prometheus").statusCode()).isEqualTo(404);
         }
     }
 
     @Test
     void configurationEntriesAndDrainsAreCountedUntilRemoved() {
         try (TestServer server = TestServer.start()) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
 
-            http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1");
-            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_configuration_entries 1.0");
+            http.post("/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=1")
+                    .ok();
+            assertThat(http.get("/actuator/prometheus").ok().lines()).contains("registry_configuration_entries 1.0");
 
-            http.send("POST", "/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=2", "tag", "blue");
-            assertThat(http.send("GET", "/actuator/prometheus").lines())
+            http.post("/v1/cs/configs", "group", "G", "dataId", "orders", "content", "a=2", "tag", "blue")
+                    .ok();
+            assertThat(http.get("/actuator/prometheus").ok().lines())
                     .contains("registry_configuration_entries 1.0", "registry_config_gray_releases 1.0");
 
-            http.send("DELETE", "/v1/cs/configs", "group", "G", "dataId", "orders");
-            assertThat(http.send("GET", "/actuator/prometheus").lines())
+            http.delete("/v1/cs/configs", "group", "G", "dataId", "orders").ok();
+            assertThat(http.get("/actuator/prometheus").ok().lines())
                     .contains("registry_configuration_entries 0.0", "registry_config_gray_releases 0.0");
 
-            http.send("PUT", "/v3/admin/ns/drain", "ip", "127.0.0.7");
-            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 1.0");
+            http.put("/v3/admin/ns/drain", "ip", "127.0.0.7").ok();
+            assertThat(http.get("/actuator/prometheus").ok().lines()).contains("registry_drains 1.0");
 
-            http.send("DELETE", "/v3/admin/ns/drain", "ip", "127.0.0.7");
-            assertThat(http.send("GET", "/actuator/prometheus").lines()).contains("registry_drains 0.0");
+            http.delete("/v3/admin/ns/drain", "ip", "127.0.0.7").ok();
+            assertThat(http.get("/actuator/prometheus").ok().lines()).contains("registry_drains 0.0");
         }
     }
 }

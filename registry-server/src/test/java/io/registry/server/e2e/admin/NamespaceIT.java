@@ -2,9 +2,9 @@ package io.registry.server.e2e.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,12 +20,12 @@ class NamespaceIT {
     private static final String V3 = "/v3/admin/core/namespace";
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
         server = TestServer.start();
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -47,18 +47,18 @@ class NamespaceIT {
         instance("POST", id, "s1", 2, true);
         instance("POST", id, "s2", 3, false);
 
-        HttpResponse<String> answer = http.exchange("DELETE", path, "namespaceId", id);
+        Response answer = http.delete(path, "namespaceId", id);
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).isEqualTo(refusal.replace("%s", id));
-        assertThat(http.send("GET", V2 + "/list")).contains("\"namespace\":\"" + id + "\"");
+        assertThat(http.get(V2 + "/list").ok()).contains("\"namespace\":\"" + id + "\"");
 
         instance("DELETE", id, "s1", 1, true);
         instance("DELETE", id, "s1", 2, true);
-        assertThat(http.exchange("DELETE", path, "namespaceId", id).body()).contains(id + " has 1 instance (");
+        assertThat(http.delete(path, "namespaceId", id).body()).contains(id + " has 1 instance (");
         instance("DELETE", id, "s2", 3, false);
-        assertThat(http.send("DELETE", path, "namespaceId", id)).contains("true");
-        assertThat(http.send("GET", V2 + "/list")).doesNotContain("\"namespace\":\"" + id + "\"");
+        assertThat(http.delete(path, "namespaceId", id).ok()).contains("true");
+        assertThat(http.get(V2 + "/list").ok()).doesNotContain("\"namespace\":\"" + id + "\"");
     }
 
     @ParameterizedTest
@@ -68,14 +68,15 @@ class NamespaceIT {
             /v3/admin/core/namespace   | {"code":22000,"message":"illegal namespace","data":"namespace public is always there (expected: another one)"}
             """)
     void theDefaultNamespaceIsAlwaysThere(String path, String refusal) {
-        HttpResponse<String> answer = http.exchange("DELETE", path, "namespaceId", "public");
+        Response answer = http.delete(path, "namespaceId", "public");
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).isEqualTo(refusal);
-        assertThat(http.send("POST", V1, "customNamespaceId", "public", "namespaceName", "mine"))
+        assertThat(http.post(V1, "customNamespaceId", "public", "namespaceName", "mine")
+                        .ok())
                 .isEqualTo("false");
-        http.send("PUT", V2, "namespaceId", "public", "namespaceName", "mine");
-        assertThat(http.send("GET", V3, "namespaceId", "public"))
+        http.put(V2, "namespaceId", "public", "namespaceName", "mine").ok();
+        assertThat(http.get(V3, "namespaceId", "public").ok())
                 .contains("\"namespace\":\"public\",\"namespaceShowName\":\"public\"");
     }
 
@@ -88,27 +89,28 @@ class NamespaceIT {
         entry("POST", id, "b");
         entry("POST", id + "-2", "a");
 
-        assertThat(http.send("GET", path + list))
+        assertThat(http.get(path + list).ok())
                 .contains(row + "\"" + id + "\",\"namespaceDesc\":\"not created, but has configuration\","
                         + "\"quota\":200,\"configCount\":2,")
                 .contains(id + "-2");
-        assertThat(http.exchange("DELETE", path, "namespaceId", id).body()).contains("has 2 configuration entries (");
+        assertThat(http.delete(path, "namespaceId", id).body()).contains("has 2 configuration entries (");
 
         create(id);
         entry("DELETE", id, "b");
-        assertThat(http.send("GET", path + list)).containsOnlyOnce(row);
-        assertThat(http.send("GET", path, "namespaceId", id, "show", "all")).contains("\"configCount\":1,");
-        HttpResponse<String> refusal = http.exchange("DELETE", path, "namespaceId", id);
+        assertThat(http.get(path + list).ok()).containsOnlyOnce(row);
+        assertThat(http.get(path, "namespaceId", id, "show", "all").ok()).contains("\"configCount\":1,");
+        Response refusal = http.delete(path, "namespaceId", id);
         assertThat(refusal.statusCode()).isEqualTo(400);
         assertThat(refusal.body()).contains("has 1 configuration entry (expected: none)");
 
         entry("DELETE", id, "a");
-        assertThat(http.send("DELETE", path, "namespaceId", id)).contains("true");
-        assertThat(http.send("GET", path + list)).doesNotContain(row);
+        assertThat(http.delete(path, "namespaceId", id).ok()).contains("true");
+        assertThat(http.get(path + list).ok()).doesNotContain(row);
     }
 
     private static void entry(String method, String namespace, String dataId) {
-        http.send(method, "/v1/cs/configs", "tenant", namespace, "group", "G", "dataId", dataId, "content", "x");
+        http.exchange(method, "/v1/cs/configs", "tenant", namespace, "group", "G", "dataId", dataId, "content", "x")
+                .ok();
     }
 
     @Test
@@ -149,28 +151,13 @@ class NamespaceIT {
                 "namespaceDesc",
                 "d".repeat(257));
         refused(V3, 400, description, "namespaceId", "bounds", "namespaceName", "n", "namespaceDesc", "d".repeat(257));
-        assertThat(http.send("GET", V2 + "/list")).doesNotContain("bounds");
+        assertThat(http.get(V2 + "/list").ok()).doesNotContain("bounds");
 
-        http.send(
-                "POST",
-                V2,
-                "namespaceId",
-                "b".repeat(64),
-                "namespaceName",
-                "n".repeat(256),
-                "namespaceDesc",
-                "d".repeat(256));
+        http.post(V2, "namespaceId", "b".repeat(64), "namespaceName", "n".repeat(256), "namespaceDesc", "d".repeat(256))
+                .ok();
 
-        assertThat(http.send("GET", V2, "namespaceId", "b".repeat(64))).contains("n".repeat(256), "d".repeat(256));
-        assertThat(http.exchange(
-                                "PUT",
-                                V2,
-                                "namespaceId",
-                                "b".repeat(64),
-                                "namespaceName",
-                                "n",
-                                "namespaceDesc",
-                                "d".repeat(257))
+        assertThat(http.get(V2, "namespaceId", "b".repeat(64)).ok()).contains("n".repeat(256), "d".repeat(256));
+        assertThat(http.put(V2, "namespaceId", "b".repeat(64), "namespaceName", "n", "namespaceDesc", "d".repeat(257))
                         .body())
                 .contains(description);
     }
@@ -179,46 +166,49 @@ class NamespaceIT {
     @Tag("long")
     void namespacesOutliveAKilledServer() {
         try (TestServer other = TestServer.fork()) {
-            AdminHttp calls = new AdminHttp(other);
-            calls.send("POST", V1, "customNamespaceId", "n1", "namespaceName", "one", "namespaceDesc", "first");
-            calls.send("POST", V2, "namespaceId", "n2", "namespaceName", "two");
-            calls.send("POST", V3, "namespaceId", "n3", "namespaceName", "three");
-            calls.send("PUT", V2, "namespaceId", "n2", "namespaceName", "II");
-            calls.send("DELETE", V3, "namespaceId", "n3");
-            String before = calls.send("GET", V3 + "/list");
+            Http calls = other.http();
+            calls.post(V1, "customNamespaceId", "n1", "namespaceName", "one", "namespaceDesc", "first")
+                    .ok();
+            calls.post(V2, "namespaceId", "n2", "namespaceName", "two").ok();
+            calls.post(V3, "namespaceId", "n3", "namespaceName", "three").ok();
+            calls.put(V2, "namespaceId", "n2", "namespaceName", "II").ok();
+            calls.delete(V3, "namespaceId", "n3").ok();
+            String before = calls.get(V3 + "/list").ok();
             assertThat(before).contains("\"namespaceShowName\":\"II\"").doesNotContain("n3");
 
             other.kill();
             other.restart();
 
-            assertThat(calls.send("GET", V3 + "/list")).isEqualTo(before);
+            assertThat(calls.get(V3 + "/list").ok()).isEqualTo(before);
         }
     }
 
     private static void refused(String path, int status, String text, Object... parameters) {
-        HttpResponse<String> answer = http.exchange("POST", path, parameters);
+        Response answer = http.post(path, parameters);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         assertThat(answer.body()).contains(text);
     }
 
     private static void create(String id) {
-        assertThat(http.send("POST", V1, "customNamespaceId", id, "namespaceName", "name"))
+        assertThat(http.post(V1, "customNamespaceId", id, "namespaceName", "name")
+                        .ok())
                 .isEqualTo("true");
     }
 
     private static void instance(String method, String namespace, String service, int port, boolean ephemeral) {
-        http.send(
-                method,
-                "/v1/ns/instance",
-                "namespaceId",
-                namespace,
-                "serviceName",
-                service,
-                "ip",
-                "10.0.0.1",
-                "port",
-                port,
-                "ephemeral",
-                ephemeral);
+        http.exchange(
+                        method,
+                        "/v1/ns/instance",
+                        "namespaceId",
+                        namespace,
+                        "serviceName",
+                        service,
+                        "ip",
+                        "10.0.0.1",
+                        "port",
+                        port,
+                        "ephemeral",
+                        ephemeral)
+                .ok();
     }
 }

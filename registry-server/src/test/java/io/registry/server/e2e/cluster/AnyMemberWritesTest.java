@@ -7,16 +7,15 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,17 +39,14 @@ class AnyMemberWritesTest {
     private static final String USERS = "/v3/auth/user/list?pageNo=1&pageSize=1";
 
     private static TestCluster cluster;
-    private static List<AdminHttp> members;
+    private static List<Http> members;
 
     @BeforeAll
     static void start() {
         cluster = TestCluster.start(3);
-        members = cluster.nodes().stream().map(AdminHttp::new).toList();
-        for (AdminHttp member : members) {
-            Await.until(
-                    "the administrator",
-                    SOON,
-                    () -> member.exchange("GET", USERS).statusCode() == 200);
+        members = cluster.nodes().stream().map(TestServer::http).toList();
+        for (Http member : members) {
+            Await.until("the administrator", SOON, () -> member.get(USERS).statusCode() == 200);
         }
     }
 
@@ -59,7 +55,7 @@ class AnyMemberWritesTest {
         cluster.close();
     }
 
-    private static AdminHttp at(int round) {
+    private static Http at(int round) {
         return members.get(round % members.size());
     }
 
@@ -68,14 +64,16 @@ class AnyMemberWritesTest {
         for (int round = 0; round < ROUNDS; round++) {
             String service = "serviceName=" + Unique.name("orders");
             String instance = "/v1/ns/instance?" + service + "&ip=127.0.0.9&port=9";
-            at(round).send("POST", instance + "&ephemeral=false");
-            at(round + 1).send("PUT", instance + "&ephemeral=false&enabled=false");
-            at(round + 2).send("PUT", instance + "&ephemeral=false&enabled=true");
-            assertThat(at(round + 2).send("GET", "/v3/admin/ns/override/list?" + service))
+            at(round).post(instance + "&ephemeral=false").ok();
+            at(round + 1).put(instance + "&ephemeral=false&enabled=false").ok();
+            at(round + 2).put(instance + "&ephemeral=false&enabled=true").ok();
+            assertThat(at(round + 2)
+                            .get("/v3/admin/ns/override/list?" + service)
+                            .ok())
                     .doesNotContain("\"enabled\":false");
 
-            at(round).send("DELETE", instance);
-            at(round + 1).send("DELETE", "/v1/ns/service?" + service);
+            at(round).delete(instance).ok();
+            at(round + 1).delete("/v1/ns/service?" + service).ok();
         }
     }
 
@@ -83,15 +81,13 @@ class AnyMemberWritesTest {
     void aDeletedServiceIsGoneFromEveryMember() {
         for (int round = 0; round < ROUNDS; round++) {
             String service = "/v1/ns/service?serviceName=" + Unique.name("orders");
-            at(round).send("POST", service);
-            assertThat(at(round + 1).exchange("POST", service).body()).contains("already exists");
-            at(round + 2).send("DELETE", service);
+            at(round).post(service).ok();
+            assertThat(at(round + 1).post(service).body()).contains("already exists");
+            at(round + 2).delete(service).ok();
 
-            for (AdminHttp member : members) {
-                assertThat(member.exchange("PUT", service + "&protectThreshold=0.5")
-                                .body())
-                        .contains("not found");
-                assertThat(member.exchange("GET", service).body()).contains("not found");
+            for (Http member : members) {
+                assertThat(member.put(service + "&protectThreshold=0.5").body()).contains("not found");
+                assertThat(member.get(service).body()).contains("not found");
             }
         }
     }
@@ -100,10 +96,10 @@ class AnyMemberWritesTest {
     void aDrainIsRemovedOnce() {
         String drain = "/v3/admin/ns/drain?ip=127.0.0.8";
         for (int round = 0; round < ROUNDS; round++) {
-            at(round).send("PUT", drain);
+            at(round).put(drain).ok();
 
-            assertThat(at(round + 1).send("DELETE", drain)).contains("\"data\":true");
-            assertThat(at(round + 2).send("DELETE", drain)).contains("\"data\":false");
+            assertThat(at(round + 1).delete(drain).ok()).contains("\"data\":true");
+            assertThat(at(round + 2).delete(drain).ok()).contains("\"data\":false");
         }
     }
 
@@ -115,16 +111,19 @@ class AnyMemberWritesTest {
                 String id = "space-" + round;
                 List<CompletableFuture<String>> answers = members.stream()
                         .map(member -> CompletableFuture.supplyAsync(
-                                () -> member.send(
-                                        "POST", "/v1/console/namespaces", "customNamespaceId", id, "namespaceName", id),
+                                () -> member.post(
+                                                "/v1/console/namespaces", "customNamespaceId", id, "namespaceName", id)
+                                        .ok(),
                                 callers))
                         .toList();
                 assertThat(answers.stream().map(CompletableFuture::join))
                         .containsExactlyInAnyOrder("true", "false", "false");
 
-                at(round).send("DELETE", "/v1/console/namespaces", "namespaceId", id);
-                at(round + 1).send("PUT", "/v1/console/namespaces", "namespace", id, "namespaceShowName", "late");
-                assertThat(at(round + 1).send("GET", "/v1/console/namespaces")).doesNotContain(id);
+                at(round).delete("/v1/console/namespaces", "namespaceId", id).ok();
+                at(round + 1)
+                        .put("/v1/console/namespaces", "namespace", id, "namespaceShowName", "late")
+                        .ok();
+                assertThat(at(round + 1).get("/v1/console/namespaces").ok()).doesNotContain(id);
             }
         } finally {
             callers.shutdownNow();
@@ -135,13 +134,17 @@ class AnyMemberWritesTest {
     void aUserGetsARoleAndAPermissionAndIsDeleted() {
         for (int round = 0; round < 6; round++) {
             String name = "leaver" + round;
-            at(round).send("POST", "/v3/auth/user", "username", name, "password", "not a real password");
-            at(round + 1).send("POST", "/v3/auth/role", "role", name, "username", name);
-            at(round + 2).send("POST", "/v3/auth/permission", "role", name, "resource", "dev:*:*", "action", "r");
-            at(round).send("DELETE", "/v3/auth/user", "username", name);
+            at(round)
+                    .post("/v3/auth/user", "username", name, "password", "not a real password")
+                    .ok();
+            at(round + 1).post("/v3/auth/role", "role", name, "username", name).ok();
+            at(round + 2)
+                    .post("/v3/auth/permission", "role", name, "resource", "dev:*:*", "action", "r")
+                    .ok();
+            at(round).delete("/v3/auth/user", "username", name).ok();
 
             assertThat(at(round + 1)
-                            .exchange("POST", "/v3/auth/role", "role", name, "username", name)
+                            .post("/v3/auth/role", "role", name, "username", name)
                             .body())
                     .contains("not found");
         }
@@ -161,21 +164,19 @@ class AnyMemberWritesTest {
         }
         try (TestCluster fresh = TestCluster.start(3)) {
             for (TestServer node : fresh.nodes()) {
-                AdminHttp http = new AdminHttp(node);
-                Await.until(
-                        "the administrator",
-                        SOON,
-                        () -> http.exchange("GET", USERS).statusCode() == 200);
+                Http http = node.http();
+                Await.until("the administrator", SOON, () -> http.get(USERS).statusCode() == 200);
 
-                HttpResponse<String> response =
-                        http.anonymous(Administrator.request(node.url("/v3/admin/core/ops/restore"))
-                                .POST(HttpRequest.BodyPublishers.ofFile(file)));
+                Response response = node.http()
+                        .body(HttpRequest.BodyPublishers.ofFile(file))
+                        .post("/v3/admin/core/ops/restore");
 
                 assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-                assertThat(http.send("GET", "/v3/auth/permission/list?pageNo=1&pageSize=1"))
+                assertThat(http.get("/v3/auth/permission/list?pageNo=1&pageSize=1")
+                                .ok())
                         .contains("\"totalCount\":40");
                 for (int i = 0; i < 40; i++) {
-                    http.send("DELETE", "/v3/auth/user", "username", "user" + i);
+                    http.delete("/v3/auth/user", "username", "user" + i).ok();
                 }
             }
         }

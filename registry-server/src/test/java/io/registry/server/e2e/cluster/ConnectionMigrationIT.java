@@ -7,7 +7,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -100,8 +99,7 @@ class ConnectionMigrationIT {
         });
         assertNoGaps();
         assertThat(cluster.nodes()).anySatisfy(node -> assertThat(node.log()).contains("rebalancing begins"));
-        assertThat(new AdminHttp(cluster.node(0)).send("GET", "/actuator/prometheus"))
-                .contains("registry_rebalance_asked_total");
+        assertThat(cluster.node(0).http().get("/actuator/prometheus").ok()).contains("registry_rebalance_asked_total");
     }
 
     @Test
@@ -120,8 +118,9 @@ class ConnectionMigrationIT {
                 "all members have what is published",
                 SOON,
                 () -> cluster.nodes().stream()
-                        .allMatch(node -> new AdminHttp(node)
-                                        .send("GET", "/v1/ns/instance/list", "serviceName", "moving")
+                        .allMatch(node -> node.http()
+                                        .get("/v1/ns/instance/list", "serviceName", "moving")
+                                        .ok()
                                         .split("\"instanceId\"", -1)
                                         .length
                                 == 25));
@@ -176,7 +175,8 @@ class ConnectionMigrationIT {
 
     /** Returns how many clients each member has, as the first one knows it. */
     private Map<String, Integer> counts() {
-        Matcher each = COUNT.matcher(new AdminHttp(cluster.node(0)).send("GET", "/v3/admin/core/loader/cluster"));
+        Matcher each = COUNT.matcher(
+                cluster.node(0).http().get("/v3/admin/core/loader/cluster").ok());
         Map<String, Integer> counts = new TreeMap<>();
         while (each.find()) {
             counts.put(each.group(1), Integer.valueOf(each.group(2)));

@@ -6,8 +6,8 @@ import io.registry.api.NamingService;
 import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
@@ -43,21 +43,21 @@ class DistroReplicationIT {
 
     @Test
     void everyMemberAuditsTheCallerAndTheForwardingMember() {
-        AdminHttp first = new AdminHttp(cluster.node(0));
+        Http first = cluster.node(0).http();
         for (int i = 0; i < MANY; i++) {
-            first.send("POST", "/v1/ns/instance", "serviceName", "recorded", "ip", "10.0.0." + i, "port", 80);
+            first.post("/v1/ns/instance", "serviceName", "recorded", "ip", "10.0.0." + i, "port", 80)
+                    .ok();
         }
         List<String> records = new ArrayList<>();
 
         for (TestServer member : cluster.nodes()) {
-            AdminHttp http = new AdminHttp(member);
+            Http http = member.http();
             String path = "/v3/admin/core/ops/flight";
             Await.until(
                     "all of them are recorded",
                     SOON,
-                    () -> http.send("GET", path, "serviceName", "recorded").split("\"kind\":\"came\"").length
-                            == MANY + 1);
-            records.add(http.send("GET", path, "serviceName", "recorded"));
+                    () -> http.get(path, "serviceName", "recorded").ok().split("\"kind\":\"came\"").length == MANY + 1);
+            records.add(http.get(path, "serviceName", "recorded").ok());
         }
 
         // Each address is written by the member that is responsible for it, which knows who has asked, and where.
@@ -120,50 +120,48 @@ class DistroReplicationIT {
             Await.until(
                     "the client on one of both", SOON, () -> connectionOf("mover", 0) + connectionOf("mover", 2) > 0);
             int from = connectionOf("mover", 0) == 1 ? 0 : 2;
-            String id = new AdminHttp(cluster.node(from))
-                    .send("GET", "/v3/admin/core/loader/current")
+            String id = cluster.node(from)
+                    .http()
+                    .get("/v3/admin/core/loader/current")
+                    .ok()
                     .replaceAll(".*\"connectionId\":\"([^\"]+)\"[^}]*\"appName\":\"mover\".*", "$1");
             for (TestServer node : cluster.nodes()) {
-                assertThat(new AdminHttp(node).send("GET", "/v2/core/loader/cluster"))
+                assertThat(node.http().get("/v2/core/loader/cluster").ok())
                         .contains("\"memberCount\":3,\"metricsCount\":3", "\"completed\":true")
                         .containsPattern("\"address\":\"" + cluster.node(from).address()
                                 + "\",\"metric\":\\{\"load\":\"[^\"]+\",\"sdkConCount\":\"[1-9]");
             }
 
-            AdminHttp http = new AdminHttp(cluster.node(from));
-            assertThat(http.exchange("POST", "/v3/admin/core/loader/reloadClient", "connectionId", "nobody")
+            Http http = cluster.node(from).http();
+            assertThat(http.post("/v3/admin/core/loader/reloadClient", "connectionId", "nobody")
                             .statusCode())
                     .isEqualTo(404);
-            assertThat(http.exchange(
-                                    "POST",
-                                    "/v3/admin/core/loader/reloadClient",
-                                    "connectionId",
-                                    id,
-                                    "redirectAddress",
-                                    "nowhere")
+            assertThat(http.post("/v3/admin/core/loader/reloadClient", "connectionId", id, "redirectAddress", "nowhere")
                             .statusCode())
                     .isEqualTo(400);
-            http.send(
-                    "POST",
-                    "/v3/admin/core/loader/reloadClient",
-                    "connectionId",
-                    id,
-                    "redirectAddress",
-                    cluster.node(2 - from).address());
+            http.post(
+                            "/v3/admin/core/loader/reloadClient",
+                            "connectionId",
+                            id,
+                            "redirectAddress",
+                            cluster.node(2 - from).address())
+                    .ok();
 
             Await.until(
                     "the client on the other one",
                     SOON,
                     () -> connectionOf("mover", 2 - from) == 1 && connectionOf("mover", from) == 0);
             assertThat(shown(cluster.node(1), "moved")).isEqualTo(1);
-            assertThat(http.send("POST", "/v3/admin/core/loader/smartReloadCluster", "loaderFactor", "1"))
+            assertThat(http.post("/v3/admin/core/loader/smartReloadCluster", "loaderFactor", "1")
+                            .ok())
                     .contains("\"data\":\"");
-            http.send("POST", "/v3/admin/core/loader/reloadCurrent", "count", 10_000);
+            http.post("/v3/admin/core/loader/reloadCurrent", "count", 10_000).ok();
         }
     }
 
     private static int connectionOf(String application, int node) {
-        String current = new AdminHttp(cluster.node(node)).send("GET", "/v3/admin/core/loader/current");
+        String current =
+                cluster.node(node).http().get("/v3/admin/core/loader/current").ok();
         return current.split("\"appName\":\"" + application + "\"", -1).length - 1;
     }
 
@@ -223,30 +221,31 @@ class DistroReplicationIT {
 
     @Test
     void overrideEndsWithItsInstanceOnAnyMember() {
-        AdminHttp first = new AdminHttp(cluster.node(0));
-        AdminHttp second = new AdminHttp(cluster.node(1));
+        Http first = cluster.node(0).http();
+        Http second = cluster.node(1).http();
         Object[] instance = {"serviceName", "overridden", "ip", "10.0.0.1", "port", 80};
-        first.send("POST", "/v1/ns/instance", instance);
+        first.post("/v1/ns/instance", instance).ok();
         Await.until(
                 "the instance on the second member",
                 SOON,
                 () -> list(1, "overridden").contains("10.0.0.1"));
-        second.send("PUT", "/v1/ns/instance", "serviceName", "overridden", "ip", "10.0.0.1", "port", 80, "weight", 7);
+        second.put("/v1/ns/instance", "serviceName", "overridden", "ip", "10.0.0.1", "port", 80, "weight", 7)
+                .ok();
         Await.until(
                 "the weight on the first member",
                 SOON,
                 () -> list(0, "overridden").contains("\"weight\":7.0"));
         Await.until("what was set on the third member", SOON, () -> overrides(2).contains("10.0.0.1"));
 
-        second.send("DELETE", "/v1/ns/instance", instance);
+        second.delete("/v1/ns/instance", instance).ok();
 
         Await.until(
                 "the end of what was set",
                 Duration.ofSeconds(40),
                 () -> !overrides(2).contains("10.0.0.1"));
-        first.send("POST", "/v1/ns/instance", instance);
+        first.post("/v1/ns/instance", instance).ok();
         assertThat(list(0, "overridden")).contains("\"weight\":1.0");
-        first.send("DELETE", "/v1/ns/instance", instance);
+        first.delete("/v1/ns/instance", instance).ok();
     }
 
     @Test
@@ -261,15 +260,16 @@ class DistroReplicationIT {
         broken.forEach(SdkConnection::close);
 
         for (TestServer node : cluster.nodes()) {
-            AdminHttp http = new AdminHttp(node);
+            Http http = node.http();
             Await.until("none of those who left on " + node.address(), SOON, () -> shown(node, "leaving") == 0);
             Await.until(
                     "a hold on " + node.address(),
                     SOON,
-                    () -> http.send("GET", "/v3/admin/ns/hold/list")
+                    () -> http.get("/v3/admin/ns/hold/list")
+                            .ok()
                             .contains("\"serviceName\":\"broken\",\"held\":" + MANY));
             assertThat(shown(node, "broken")).isEqualTo(MANY);
-            http.send("DELETE", "/v3/admin/ns/hold", "serviceName", "broken");
+            http.delete("/v3/admin/ns/hold", "serviceName", "broken").ok();
             assertThat(shown(node, "broken")).isZero();
         }
     }
@@ -293,11 +293,17 @@ class DistroReplicationIT {
     }
 
     private static String overrides(int node) {
-        return new AdminHttp(cluster.node(node)).send("GET", "/v3/admin/ns/override/list", "serviceName", "overridden");
+        return cluster.node(node)
+                .http()
+                .get("/v3/admin/ns/override/list", "serviceName", "overridden")
+                .ok();
     }
 
     private static String list(int node, String service) {
-        return new AdminHttp(cluster.node(node)).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        return cluster.node(node)
+                .http()
+                .get("/v1/ns/instance/list", "serviceName", service)
+                .ok();
     }
 
     @Test
@@ -364,8 +370,9 @@ class DistroReplicationIT {
                 Await.until(
                         "down in the figures of " + node.address(),
                         SOON,
-                        () -> new AdminHttp(node)
-                                .send("GET", "/actuator/prometheus")
+                        () -> node.http()
+                                .get("/actuator/prometheus")
+                                .ok()
                                 .lines()
                                 .anyMatch(line -> line.matches("registry_distro_peer_up\\{.*} 0\\.0")));
             }
@@ -376,9 +383,7 @@ class DistroReplicationIT {
                     "record by record, when it is asked again",
                     SOON,
                     () -> repaired(cluster.node(2)).contains("\"after\":{\"equal\":true"));
-            assertThat(new AdminHttp(cluster.node(2))
-                            .send("GET", "/actuator/prometheus")
-                            .lines())
+            assertThat(cluster.node(2).http().get("/actuator/prometheus").ok().lines())
                     .as("figures of a member that knew the others when it started")
                     .filteredOn(line -> line.startsWith("registry_distro_"))
                     .map(line -> line.replaceAll("[ {].*", ""))
@@ -396,7 +401,9 @@ class DistroReplicationIT {
     }
 
     private static String responsible(TestServer node, String port) {
-        return new AdminHttp(node).send("GET", "/v1/ns/operator/distro/client", "ip", "10.0.0.1", "port", port);
+        return node.http()
+                .get("/v1/ns/operator/distro/client", "ip", "10.0.0.1", "port", port)
+                .ok();
     }
 
     private static String compared(TestServer node) {
@@ -404,17 +411,22 @@ class DistroReplicationIT {
     }
 
     private static String repaired(TestServer node) {
-        return new AdminHttp(node)
-                .send("POST", "/v3/admin/core/cluster/distro/service/repair", "serviceName", "compared");
+        return node.http()
+                .post("/v3/admin/core/cluster/distro/service/repair", "serviceName", "compared")
+                .ok();
     }
 
     private static String distro(TestServer node, String path, Object... parameters) {
-        return new AdminHttp(node).send("GET", "/v3/admin/core/cluster/distro" + path, parameters);
+        return node.http()
+                .get("/v3/admin/core/cluster/distro" + path, parameters)
+                .ok();
     }
 
     /** Returns the addresses of the members that a list for scripts shows in a state. */
     private static List<String> members(TestServer node, String state) {
-        String list = new AdminHttp(node).send("GET", "/v3/admin/core/cluster/node/list", "state", state);
+        String list = node.http()
+                .get("/v3/admin/core/cluster/node/list", "state", state)
+                .ok();
         return cluster.nodes().stream()
                 .map(TestServer::address)
                 .filter(address -> list.contains("\"address\":\"" + address + "\""))
@@ -436,18 +448,21 @@ class DistroReplicationIT {
     }
 
     private static void instance(TestServer node, String method, int port) {
-        String answer = new AdminHttp(node)
-                .send(method, "/v1/ns/instance", "serviceName", "beating", "ip", "10.0.0.1", "port", port);
+        String answer = node.http()
+                .exchange(method, "/v1/ns/instance", "serviceName", "beating", "ip", "10.0.0.1", "port", port)
+                .ok();
         assertThat(answer).isEqualTo("ok");
     }
 
     private static String beat(TestServer node, int port) {
-        return new AdminHttp(node)
-                .send("PUT", "/v1/ns/instance/beat", "serviceName", "beating", "ip", "10.0.0.1", "port", port);
+        return node.http()
+                .put("/v1/ns/instance/beat", "serviceName", "beating", "ip", "10.0.0.1", "port", port)
+                .ok();
     }
 
     private static int shown(TestServer node, String service) {
-        String list = new AdminHttp(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String list =
+                node.http().get("/v1/ns/instance/list", "serviceName", service).ok();
         return list.split("\"instanceId\"", -1).length - 1;
     }
 }

@@ -2,9 +2,10 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,15 +21,15 @@ class DrainClusterIT {
     @Test
     void aDrainIsReplicatedSurvivesARestartAndExpiresWithoutAMajority() {
         try (TestCluster cluster = TestCluster.start(3)) {
-            List<AdminHttp> members =
-                    cluster.nodes().stream().map(AdminHttp::new).toList();
-            AdminHttp first = members.get(0);
-            first.send("POST", "/v1/ns/instance", "serviceName", "orders", "ip", IP, "port", 1, "ephemeral", false);
+            List<Http> members = cluster.nodes().stream().map(TestServer::http).toList();
+            Http first = members.get(0);
+            first.post("/v1/ns/instance", "serviceName", "orders", "ip", IP, "port", 1, "ephemeral", false)
+                    .ok();
             for (int i = 0; i < members.size(); i++) {
-                AdminHttp next = members.get((i + 1) % members.size());
-                members.get(i).send("PUT", PATH, "ip", IP);
+                Http next = members.get((i + 1) % members.size());
+                members.get(i).put(PATH, "ip", IP).ok();
                 assertThat(serves(members.get(i))).isFalse();
-                assertThat(next.send("DELETE", PATH, "ip", IP)).contains("\"data\":true");
+                assertThat(next.delete(PATH, "ip", IP).ok()).contains("\"data\":true");
                 assertThat(serves(next)).isTrue();
             }
 
@@ -36,7 +37,7 @@ class DrainClusterIT {
             Await.until(
                     "two members accept a drain",
                     SOON,
-                    () -> first.exchange("PUT", PATH, "ip", IP).statusCode() == 200);
+                    () -> first.put(PATH, "ip", IP).statusCode() == 200);
             cluster.node(2).restart();
             Await.until("the third catches up", SOON, () -> !serves(members.get(2)));
             cluster.node(0).stop();
@@ -47,16 +48,13 @@ class DrainClusterIT {
             Await.until(
                     "the drain gets an expiry",
                     SOON,
-                    () -> first.exchange("PUT", PATH, "ip", IP, "expiresAfterSeconds", 15)
-                                    .statusCode()
-                            == 200);
+                    () -> first.put(PATH, "ip", IP, "expiresAfterSeconds", 15).statusCode() == 200);
             cluster.node(1).stop();
             Await.until("the drain expires", SOON, () -> serves(first));
         }
     }
 
-    private static boolean serves(AdminHttp member) {
-        return member.send("GET", "/v1/ns/instance/list", "serviceName", "orders")
-                .contains(IP);
+    private static boolean serves(Http member) {
+        return member.get("/v1/ns/instance/list", "serviceName", "orders").ok().contains(IP);
     }
 }

@@ -5,17 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,12 +54,7 @@ class HttpReplicationIT {
     void replicationUsesOnlyTheHttpPort() throws Exception {
         for (TestServer node : cluster.nodes()) {
             assertThatThrownBy(() -> connect(node.port() + 1_001)).isInstanceOf(ConnectException.class);
-            HttpResponse<String> answer = HttpClient.newHttpClient()
-                    .send(
-                            HttpRequest.newBuilder(node.url("/v1/ns/distro/datum"))
-                                    .PUT(HttpRequest.BodyPublishers.noBody())
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString());
+            Response answer = node.http().anonymous().put("/v1/ns/distro/datum");
             assertThat(answer.statusCode() + " " + answer.body())
                     .isEqualTo("400 Registry-Say, Registry-Listen: none (expected: one of them)");
         }
@@ -122,8 +114,10 @@ class HttpReplicationIT {
         Await.until(
                 "the end is noticed",
                 SOON,
-                () -> new AdminHttp(cluster.node(0))
-                        .send("GET", "/v3/admin/core/cluster/distro")
+                () -> cluster.node(0)
+                        .http()
+                        .get("/v3/admin/core/cluster/distro")
+                        .ok()
                         .contains("\"address\":\"" + node.address() + "\",\"up\":false"));
     }
 
@@ -134,12 +128,14 @@ class HttpReplicationIT {
     }
 
     private static String instance(TestServer node, String method, String service, int port) {
-        return new AdminHttp(node)
-                .send(method, "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", port);
+        return node.http()
+                .exchange(method, "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", port)
+                .ok();
     }
 
     private static int shown(TestServer node, String service) {
-        String list = new AdminHttp(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String list =
+                node.http().get("/v1/ns/instance/list", "serviceName", service).ok();
         return list.split("\"instanceId\"", -1).length - 1;
     }
 

@@ -2,8 +2,8 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -30,16 +30,16 @@ class LostMajorityIT {
         try (TestCluster cluster = TestCluster.fork(3)) {
             TestServer survivor = cluster.node(1);
             List<TestServer> lost = List.of(cluster.node(0), cluster.node(2));
-            AdminHttp http = new AdminHttp(survivor);
+            Http http = survivor.http();
             Await.until(
                     "the administrator",
                     SOON,
-                    () -> http.exchange("GET", "/v3/auth/user/list?pageNo=1&pageSize=1")
-                                    .statusCode()
-                            == 200);
-            http.send("POST", "/v3/auth/user", "username", "zoe", "password", "not a real password");
-            http.send("POST", "/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=9&ephemeral=false");
-            http.send("POST", ENTRY + "before&content=kept");
+                    () -> http.get("/v3/auth/user/list?pageNo=1&pageSize=1").statusCode() == 200);
+            http.post("/v3/auth/user", "username", "zoe", "password", "not a real password")
+                    .ok();
+            http.post("/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=9&ephemeral=false")
+                    .ok();
+            http.post(ENTRY + "before&content=kept").ok();
             lost.forEach(TestServer::kill);
             for (TestServer node : lost) {
                 node.deleteData();
@@ -64,29 +64,27 @@ class LostMajorityIT {
             assertThat(forced.status()).as(forced.output()).isZero();
             survivor.restart();
 
-            assertThat(http.send("GET", ENTRY + "before")).isEqualTo("kept");
-            http.send("POST", ENTRY + "after&content=new");
+            assertThat(http.get(ENTRY + "before").ok()).isEqualTo("kept");
+            http.post(ENTRY + "after&content=new").ok();
             for (TestServer node : lost) {
                 Await.until(
                         "added",
                         SOON,
-                        () -> http.exchange("POST", MEMBERS, "address", node.address())
-                                        .statusCode()
-                                == 200);
+                        () -> http.post(MEMBERS, "address", node.address()).statusCode() == 200);
                 node.awaitReady();
             }
             survivor.kill();
             for (TestServer node : lost) {
-                AdminHttp joined = new AdminHttp(node);
+                Http joined = node.http();
                 Await.until(
                         "a new leader",
                         SOON,
-                        () -> joined.exchange("POST", ENTRY + "last&content=x").statusCode() == 200);
-                assertThat(joined.send("GET", ENTRY + "before")).isEqualTo("kept");
-                assertThat(joined.send("GET", ENTRY + "after")).isEqualTo("new");
-                assertThat(joined.send("GET", "/v3/auth/user/list?pageNo=1&pageSize=9"))
+                        () -> joined.post(ENTRY + "last&content=x").statusCode() == 200);
+                assertThat(joined.get(ENTRY + "before").ok()).isEqualTo("kept");
+                assertThat(joined.get(ENTRY + "after").ok()).isEqualTo("new");
+                assertThat(joined.get("/v3/auth/user/list?pageNo=1&pageSize=9").ok())
                         .contains("zoe");
-                assertThat(joined.send("GET", "/v1/ns/instance/list?serviceName=db"))
+                assertThat(joined.get("/v1/ns/instance/list?serviceName=db").ok())
                         .contains("127.0.0.9");
             }
         }

@@ -2,14 +2,14 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SmallDisk;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +30,9 @@ class MemberBehindTest {
     void laggingMemberReportsItRedirectsClientsAndRecovers() throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--registry.raft.disk-reserve=1MB")) {
             TestServer member = cluster.node(2);
-            AdminHttp behind = new AdminHttp(member);
-            AdminHttp healthy = new AdminHttp(cluster.node(0));
-            Await.until(
-                    "the administrator",
-                    SOON,
-                    () -> behind.exchange("GET", BACKUP).statusCode() == 200);
+            Http behind = member.http();
+            Http healthy = cluster.node(0).http();
+            Await.until("the administrator", SOON, () -> behind.get(BACKUP).statusCode() == 200);
             member.stop();
             Path raft = member.dataDirectory().resolve("raft");
             Path aside = Files.move(raft, raft.resolveSibling("aside"));
@@ -48,37 +45,35 @@ class MemberBehindTest {
                     Await.until(
                             "written",
                             SOON,
-                            () -> healthy.post(ENTRY, "content=" + text).statusCode() == 200);
+                            () -> healthy.body(Http.FORM, "content=" + text)
+                                            .post(ENTRY)
+                                            .statusCode()
+                                    == 200);
 
                     Await.until("unready", SOON, () -> !member.isReady());
                     client.awaitPush("ConnectResetRequest");
                     try (SdkConnection next = SdkConnection.open(member.port())) {
                         assertThat(next.check().type()).isEqualTo("ErrorResponse");
                     }
-                    assertThat(behind.exchange("GET", ENTRY).statusCode()).isEqualTo(503);
-                    assertThat(behind.exchange("GET", "/v1/ns/instance/list?serviceName=a")
-                                    .statusCode())
+                    assertThat(behind.get(ENTRY).statusCode()).isEqualTo(503);
+                    assertThat(behind.get("/v1/ns/instance/list?serviceName=a").statusCode())
                             .isEqualTo(503);
                     Await.until(
-                            "a problem",
-                            SOON,
-                            () -> healthy.send("GET", PROBLEMS).contains("does not catch up"));
-                    assertThat(behind.send("GET", "/actuator/prometheus"))
+                            "a problem", SOON, () -> healthy.get(PROBLEMS).ok().contains("does not catch up"));
+                    assertThat(behind.get("/actuator/prometheus").ok())
                             .containsPattern("registry_problems\\{kind=\"state-stale\"} 1")
                             .containsPattern("registry_raft_staleness_seconds \\d\\d+\\.");
-                    HttpResponse<String> refused = behind.exchange("GET", BACKUP);
+                    Response refused = behind.get(BACKUP);
                     assertThat(refused.statusCode()).isEqualTo(503);
                     assertThat(refused.body()).contains("allowStale=true");
-                    assertThat(behind.send("GET", BACKUP, "allowStale", true)).doesNotContain(text);
+                    assertThat(behind.get(BACKUP, "allowStale", true).ok()).doesNotContain(text);
 
                     Files.delete(ballast);
 
                     member.awaitReady();
                     Await.until(
-                            "caught up",
-                            SOON,
-                            () -> behind.exchange("GET", ENTRY).body().equals(text));
-                    assertThat(behind.send("GET", BACKUP)).contains(text);
+                            "caught up", SOON, () -> behind.get(ENTRY).body().equals(text));
+                    assertThat(behind.get(BACKUP).ok()).contains(text);
                 } finally {
                     member.stop();
                 }

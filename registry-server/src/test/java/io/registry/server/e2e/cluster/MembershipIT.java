@@ -2,12 +2,11 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.PersistentWriter;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A cluster of real servers whose members come, go and move. */
 @Tag("long")
@@ -28,7 +26,6 @@ class MembershipIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String MEMBER = "/v3/admin/core/cluster/member";
-    private static final JsonMapper JSON = new JsonMapper();
 
     private final TestCluster cluster = TestCluster.fork(3);
 
@@ -107,23 +104,16 @@ class MembershipIT {
         moved.restart();
 
         awaitMembers(cluster.nodes());
-        new AdminHttp(cluster.node(0))
-                .send(
-                        "POST",
-                        "/v1/ns/instance",
-                        "serviceName",
-                        "moved",
-                        "ip",
-                        "10.9.0.1",
-                        "port",
-                        80,
-                        "ephemeral",
-                        false);
+        cluster.node(0)
+                .http()
+                .post("/v1/ns/instance", "serviceName", "moved", "ip", "10.9.0.1", "port", 80, "ephemeral", false)
+                .ok();
         Await.until(
                 "written there as well",
                 SOON,
-                () -> new AdminHttp(moved)
-                        .send("GET", "/v1/ns/instance/list", "serviceName", "moved")
+                () -> moved.http()
+                        .get("/v1/ns/instance/list", "serviceName", "moved")
+                        .ok()
                         .contains("10.9.0.1"));
     }
 
@@ -136,8 +126,7 @@ class MembershipIT {
                 SOON,
                 () -> removed.log().substring(end).contains("no longer a member of the cluster"));
         assertThat(removed.isReady()).isFalse();
-        HttpResponse<String> refused =
-                new AdminHttp(cluster.node(0)).exchange("POST", MEMBER, "address", removed.address());
+        Response refused = cluster.node(0).http().post(MEMBER, "address", removed.address());
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.body())
                 .contains("a member that was removed (expected: a node with an empty data directory)");
@@ -153,7 +142,7 @@ class MembershipIT {
         TestServer living = others.get(1);
         dead.kill();
 
-        HttpResponse<String> refused = new AdminHttp(living).exchange("DELETE", MEMBER, "address", living.address());
+        Response refused = living.http().delete(MEMBER, "address", living.address());
 
         assertThat(refused.statusCode()).isEqualTo(409);
         assertThat(refused.body())
@@ -164,13 +153,13 @@ class MembershipIT {
     }
 
     private static int change(String method, TestServer node, String address) {
-        HttpResponse<String> answer = new AdminHttp(node).exchange(method, MEMBER, "address", address);
+        Response answer = node.http().exchange(method, MEMBER, "address", address);
         assertThat(answer.body()).as(node.log()).contains("\"code\":0");
         return answer.statusCode();
     }
 
     private static JsonNode members(TestServer node) {
-        return JSON.readTree(new AdminHttp(node).send("GET", MEMBER)).get("data");
+        return node.http().get(MEMBER).data();
     }
 
     private static String leader(TestServer node) {
@@ -190,8 +179,9 @@ class MembershipIT {
                 List<String> shown = new ArrayList<>();
                 members(node).forEach(member -> shown.add(member.get("address").asString()));
                 List<String> listed = new ArrayList<>();
-                JSON.readTree(new AdminHttp(node).send("GET", "/v1/core/cluster/nodes"))
-                        .get("data")
+                node.http()
+                        .get("/v1/core/cluster/nodes")
+                        .data()
                         .forEach(member -> listed.add(member.get("address").asString()));
                 return shown.stream().sorted().toList().equals(addresses)
                         && listed.stream().sorted().toList().equals(addresses);

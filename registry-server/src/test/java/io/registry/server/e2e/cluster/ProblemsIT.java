@@ -2,14 +2,13 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,38 +41,38 @@ class ProblemsIT {
 
     @Test
     void allMembersReportMisbehavingCallersAndUnhealthyServices() {
-        AdminHttp asked = new AdminHttp(cluster.node(0));
-        AdminHttp other = new AdminHttp(cluster.node(1));
+        Http asked = cluster.node(0).http();
+        Http other = cluster.node(1).http();
         try (SdkConnection deaf = SdkConnection.register(cluster.node(2).port())) {
-            other.send(
-                    "POST", "/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false);
+            other.post("/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false)
+                    .ok();
             deaf.acks(SdkConnection.Acks.NONE);
             deaf.request("SubscribeServiceRequest", """
                     {"headers":{},"namespace":"public","serviceName":"ill","groupName":"DEFAULT_GROUP",\
                     "subscribe":true,"clusters":"","module":"naming"}""");
-            HttpRequest.Builder users = HttpRequest.newBuilder(cluster.node(1).url("/v3/auth/user/list"));
-            assertThat(other.anonymous(users).statusCode()).isEqualTo(403);
+            assertThat(other.anonymous().get("/v3/auth/user/list").statusCode()).isEqualTo(403);
 
             for (String text : List.of(
                     "Unhealthy instances: 1 of 1 in public@@DEFAULT_GROUP@@ill: 127.0.0.9:9.",
                     "does not acknowledge changes of public@@DEFAULT_GROUP@@ill,",
                     "Denied calls: 1 from 127.0.0.1. The last: GET /v3/auth/user/list (")) {
-                Await.until(text, SOON, () -> asked.send("GET", PROBLEMS).contains(text));
+                Await.until(text, SOON, () -> asked.get(PROBLEMS).ok().contains(text));
             }
-            assertThat(asked.send("GET", PROBLEMS))
+            assertThat(asked.get(PROBLEMS).ok())
                     .as("who sees it")
                     .contains("\"kind\":\"unhealthy\"", "\"" + cluster.node(1).address() + "\"");
             assertThat(cluster.nodes().stream()
                             .map(TestServer::log)
                             .anyMatch(log -> log.contains("instance unhealthy: service=public@@DEFAULT_GROUP@@ill")))
                     .isTrue();
-            assertThat(asked.send("GET", "/actuator/prometheus"))
+            assertThat(asked.get("/actuator/prometheus").ok())
                     .contains("registry_problems{kind=\"unhealthy\"} 1.0", "registry_instances_unhealthy 1.0");
         }
 
-        other.send("DELETE", "/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false);
+        other.delete("/v1/ns/instance", "serviceName", "ill", "ip", "127.0.0.9", "port", 9, "ephemeral", false)
+                .ok();
 
-        Await.until("it is gone", SOON, () -> !asked.send("GET", PROBLEMS).contains("@@ill"));
+        Await.until("it is gone", SOON, () -> !asked.get(PROBLEMS).ok().contains("@@ill"));
     }
 
     @Test
@@ -87,12 +86,12 @@ class ProblemsIT {
         Await.until(
                 "the third is missed",
                 SOON,
-                () -> new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).contains(third));
+                () -> cluster.node(0).http().get(PROBLEMS).ok().contains(third));
         cluster.node(1).stop();
         Await.until(
                 "the majority is missed",
                 SOON,
-                () -> new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).contains("\"no-majority\""));
+                () -> cluster.node(0).http().get(PROBLEMS).ok().contains("\"no-majority\""));
 
         Ended ended = status(cluster.node(0).address());
         assertThat(ended.status()).isEqualTo(1);
@@ -110,7 +109,7 @@ class ProblemsIT {
         Await.until(
                 "nobody is missed",
                 SOON,
-                () -> !new AdminHttp(cluster.node(0)).send("GET", PROBLEMS).matches(".*(member-down|no-majority).*"));
+                () -> !cluster.node(0).http().get(PROBLEMS).ok().matches(".*(member-down|no-majority).*"));
     }
 
     private record Ended(int status, String output) {}

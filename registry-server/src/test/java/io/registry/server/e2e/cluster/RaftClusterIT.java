@@ -2,8 +2,9 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.WireAssert;
@@ -13,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class RaftClusterIT {
         cluster.node(1).kill();
         cluster.node(2).kill();
 
-        HttpResponse<String> refused = exchange(left, "majority", 2);
+        Response refused = exchange(left, "majority", 2);
 
         assertThat(refused.statusCode()).isEqualTo(500);
         assertThat(refused.body()).startsWith("errCode: 500, errMsg: no leader: a majority of the members ");
@@ -97,8 +97,9 @@ class RaftClusterIT {
             Await.until(
                     "logged in on " + node.address(),
                     SOON,
-                    () -> new AdminHttp(node)
-                            .send("POST", "/v3/auth/user/login", "username", "nacos", "password", shown.get(0))
+                    () -> node.http()
+                            .post("/v3/auth/user/login", "username", "nacos", "password", shown.get(0))
+                            .ok()
                             .contains("\"globalAdmin\":true"));
         }
     }
@@ -142,20 +143,20 @@ class RaftClusterIT {
         int port;
         try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             port = open.getLocalPort();
-            AdminHttp http = new AdminHttp(cluster.node(1));
-            http.send(
-                    "POST",
-                    "/v1/ns/instance",
-                    "serviceName",
-                    "checked",
-                    "ip",
-                    "127.0.0.1",
-                    "port",
-                    port,
-                    "ephemeral",
-                    false,
-                    "healthy",
-                    false);
+            Http http = cluster.node(1).http();
+            http.post(
+                            "/v1/ns/instance",
+                            "serviceName",
+                            "checked",
+                            "ip",
+                            "127.0.0.1",
+                            "port",
+                            port,
+                            "ephemeral",
+                            false,
+                            "healthy",
+                            false)
+                    .ok();
             awaitHealth("checked", true);
         }
         awaitHealth("checked", false);
@@ -176,8 +177,9 @@ class RaftClusterIT {
             Await.until(
                     service + " healthy=" + healthy + " on " + node.address(),
                     Duration.ofSeconds(40),
-                    () -> new AdminHttp(node)
-                            .send("GET", "/v1/ns/instance/list", "serviceName", service)
+                    () -> node.http()
+                            .get("/v1/ns/instance/list", "serviceName", service)
+                            .ok()
                             .contains("\"healthy\":" + healthy));
         }
     }
@@ -214,14 +216,13 @@ class RaftClusterIT {
     }
 
     private static void register(TestServer node, String service, int number) {
-        HttpResponse<String> answer = exchange(node, service, number);
+        Response answer = exchange(node, service, number);
         assertThat(answer.body()).as(node.log()).isEqualTo("ok");
     }
 
-    private static HttpResponse<String> exchange(TestServer node, String service, int number) {
-        return new AdminHttp(node)
-                .exchange(
-                        "POST",
+    private static Response exchange(TestServer node, String service, int number) {
+        return node.http()
+                .post(
                         "/v1/ns/instance",
                         "serviceName",
                         service,
@@ -234,7 +235,8 @@ class RaftClusterIT {
     }
 
     private static int shown(TestServer node, String service) {
-        String list = new AdminHttp(node).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String list =
+                node.http().get("/v1/ns/instance/list", "serviceName", service).ok();
         return list.split("\"instanceId\"", -1).length - 1;
     }
 

@@ -2,8 +2,8 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -94,15 +94,12 @@ class ReplicationTrafficIT {
             String mark = word + i;
             client.register("service-0", NamingClient.instance("10.1.0.1", 80, "metadata", Map.of("mark", mark)));
             for (int other = 1; other < 3; other++) {
-                AdminHttp http = new AdminHttp(cluster.node(other));
+                Http http = cluster.node(other).http();
                 Await.until(
                         "the change " + mark,
                         SOON,
-                        () -> http.send(
-                                        "GET",
-                                        "/v1/ns/instance/list",
-                                        "serviceName",
-                                        NamingClient.GROUP + "@@service-0")
+                        () -> http.get("/v1/ns/instance/list", "serviceName", NamingClient.GROUP + "@@service-0")
+                                .ok()
                                 .contains("\"" + mark + "\""));
             }
         }
@@ -126,8 +123,9 @@ class ReplicationTrafficIT {
 
     /** Returns the sum of the figures whose name and labels begin so. */
     private static double figure(TestServer node, String begin) {
-        return new AdminHttp(node)
-                .send("GET", "/actuator/prometheus")
+        return node.http()
+                .get("/actuator/prometheus")
+                .ok()
                 .lines()
                 .filter(line -> line.startsWith(begin))
                 .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))

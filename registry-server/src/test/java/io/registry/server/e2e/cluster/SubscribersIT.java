@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,17 +48,24 @@ class SubscribersIT {
             subscribe(cluster, 1, "stock");
 
             for (int node = 0; node < 3; node++) {
-                AdminHttp http = new AdminHttp(cluster.node(node));
+                Http http = cluster.node(node).http();
                 for (String path : List.of("/v1/ns/service/subscribers", "/v3/admin/ns/service/subscribers")) {
                     Await.until(
                             "one row an application",
                             SOON,
-                            () -> all(APP, http.send("GET", path, "serviceName", "orders"))
+                            () -> all(
+                                            APP,
+                                            http.get(path, "serviceName", "orders")
+                                                    .ok())
                                     .equals(List.of("billing", "shop", "stock")));
-                    assertThat(all(APP, http.send("GET", path, "serviceName", "orders", "pageNo", 2, "pageSize", 2)))
+                    assertThat(all(
+                                    APP,
+                                    http.get(path, "serviceName", "orders", "pageNo", 2, "pageSize", 2)
+                                            .ok()))
                             .containsExactly("stock");
                 }
-                String first = http.send("GET", "/v1/ns/service/subscribers", "serviceName", "orders", "pageSize", 1);
+                String first = http.get("/v1/ns/service/subscribers", "serviceName", "orders", "pageSize", 1)
+                        .ok();
                 assertThat(first)
                         .contains("\"addrStr\":\"127.0.0.1\"", "\"port\":0,", "\"count\":3}")
                         .doesNotContain("unreachable");
@@ -66,21 +73,23 @@ class SubscribersIT {
             oneMemberAlone(cluster);
             connections(cluster);
 
-            AdminHttp http = new AdminHttp(cluster.node(2));
+            Http http = cluster.node(2).http();
             String named = "\"unreachable\":[\"" + cluster.node(1).address() + "\"]}";
             cluster.node(1).pause();
-            assertThat(http.send("GET", "/v1/ns/service/subscribers", "serviceName", "orders"))
+            assertThat(http.get("/v1/ns/service/subscribers", "serviceName", "orders")
+                            .ok())
                     .contains("\"app\":\"billing\"")
                     .endsWith(named);
             cluster.node(1).kill();
 
-            String left = http.send("GET", "/v1/ns/service/subscribers", "serviceName", "orders", "pageSize", 1);
+            String left = http.get("/v1/ns/service/subscribers", "serviceName", "orders", "pageSize", 1)
+                    .ok();
             assertThat(left).endsWith(named);
             for (String path : List.of(
                     "/v3/admin/ns/service/subscribers",
                     "/v2/ns/client/service/subscriber/list",
                     "/v3/admin/ns/client/service/subscriber/list")) {
-                assertThat(http.send("GET", path, "serviceName", "orders")).endsWith(named);
+                assertThat(http.get(path, "serviceName", "orders").ok()).endsWith(named);
             }
         } finally {
             clients.forEach(NamingService::close);
@@ -89,33 +98,39 @@ class SubscribersIT {
 
     private static void oneMemberAlone(TestCluster cluster) {
         String path = "/v1/ns/service/subscribers";
-        AdminHttp second = new AdminHttp(cluster.node(1));
-        AdminHttp third = new AdminHttp(cluster.node(2));
+        Http second = cluster.node(1).http();
+        Http third = cluster.node(2).http();
 
-        assertThat(all(APP, second.send("GET", path, "serviceName", "orders", "aggregation", false)))
+        assertThat(all(
+                        APP,
+                        second.get(path, "serviceName", "orders", "aggregation", false)
+                                .ok()))
                 .containsExactly("shop", "stock");
-        assertThat(third.send("GET", path, "serviceName", "orders", "aggregation", false))
+        assertThat(third.get(path, "serviceName", "orders", "aggregation", false)
+                        .ok())
                 .isEqualTo("{\"subscribers\":[],\"count\":0}");
-        assertThat(third.exchange("GET", path, "serviceName", "orders", "aggregation", "perhaps")
+        assertThat(third.get(path, "serviceName", "orders", "aggregation", "perhaps")
                         .statusCode())
                 .isEqualTo(400);
     }
 
     /** Every connection is listed where clients are asked for, and its subscriptions wherever it is connected. */
     private static void connections(TestCluster cluster) {
-        AdminHttp third = new AdminHttp(cluster.node(2));
+        Http third = cluster.node(2).http();
         String path = "/v3/admin/ns/client";
 
-        List<String> ids = all(CLIENT, third.send("GET", path + "/service/subscriber/list", "serviceName", "orders"));
+        List<String> ids = all(
+                CLIENT,
+                third.get(path + "/service/subscriber/list", "serviceName", "orders")
+                        .ok());
 
         assertThat(ids).hasSize(4).doesNotHaveDuplicates();
         for (String id : ids) {
-            assertThat(third.send("GET", path + "/subscribe/list", "clientId", id))
+            assertThat(third.get(path + "/subscribe/list", "clientId", id).ok())
                     .contains("\"serviceName\":\"orders\"")
                     .doesNotContain("unreachable");
         }
-        assertThat(third.exchange("GET", path + "/subscribe/list", "clientId", "nobody")
-                        .statusCode())
+        assertThat(third.get(path + "/subscribe/list", "clientId", "nobody").statusCode())
                 .isEqualTo(404);
     }
 }

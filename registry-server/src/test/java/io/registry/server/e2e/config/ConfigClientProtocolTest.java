@@ -2,14 +2,14 @@ package io.registry.server.e2e.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +29,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConfigClientProtocolTest {
     private final String group = Unique.name("G");
     private final ConfigClient client;
-    private final AdminHttp http;
+    private final Http http;
 
     ConfigClientProtocolTest(TestServer server) {
         client = ConfigClient.on(server, group);
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterEach
@@ -57,11 +57,13 @@ class ConfigClientProtocolTest {
         client.publish("a", "first", "additionMap", Map.of("desc", "about", "config_tags", "x, y"));
         client.publish("a", "second");
         client.publish("a", "third", "additionMap", Map.of("desc", "", "config_tags", ""));
-        assertThat(http.send("GET", "/v3/admin/cs/config", "dataId", "a", "groupName", group))
+        assertThat(http.get("/v3/admin/cs/config", "dataId", "a", "groupName", group)
+                        .ok())
                 .contains("\"content\":\"third\"", "\"desc\":\"about\"", "\"configTags\":\"x,y\"");
 
         client.publish("a", "third", "additionMap", Map.of("config_tags", "z"));
-        assertThat(http.send("GET", "/v3/admin/cs/config", "dataId", "a", "groupName", group))
+        assertThat(http.get("/v3/admin/cs/config", "dataId", "a", "groupName", group)
+                        .ok())
                 .contains("\"desc\":\"about\"", "\"configTags\":\"z\"");
     }
 
@@ -76,11 +78,12 @@ class ConfigClientProtocolTest {
     })
     void allSpellingsOfTheDefaultNamespaceNameOneEntry(String path, String name, String value) {
         client.listen("", "a");
-        http.send("POST", path, "dataId", "a", "group", group, name, value, "content", "k=v");
+        http.post(path, "dataId", "a", "group", group, name, value, "content", "k=v")
+                .ok();
         assertThat(client.awaitChange().text("tenant")).as("CFG-22").isEmpty();
         assertThat(client.query("a").text("content")).as("CFG-05").isEqualTo("k=v");
 
-        Map<String, List<String>> headers = http.exchange("GET", path, "dataId", "a", "group", group, name, value)
+        Map<String, List<String>> headers = http.get(path, "dataId", "a", "group", group, name, value)
                 .headers()
                 .map();
         assertThat(headers)
@@ -90,7 +93,7 @@ class ConfigClientProtocolTest {
                 .containsEntry("Cache-Control", List.of("no-cache,no-store"))
                 .containsKeys("Last-Modified", "Encrypted-Data-Key");
 
-        http.send("DELETE", path, "dataId", "a", "group", group, name, value);
+        http.delete(path, "dataId", "a", "group", group, name, value).ok();
         assertThat(client.query("a").errorCode()).isEqualTo(300);
     }
 
@@ -134,9 +137,14 @@ class ConfigClientProtocolTest {
         client.publish("a", "k=v");
         String form = "dataId=a&groupName=" + group + "&casMd5=5a8a83c40ada249c61f6b20210c9448c&content=";
 
-        assertThat(http.post("/v3/admin/cs/config", form + "first").statusCode())
+        assertThat(http.body(Http.FORM, form + "first")
+                        .post("/v3/admin/cs/config")
+                        .statusCode())
                 .isEqualTo(200);
-        assertThat(http.post("/v3/admin/cs/config", form + "second").body()).contains("20005");
+        assertThat(http.body(Http.FORM, form + "second")
+                        .post("/v3/admin/cs/config")
+                        .body())
+                .contains("20005");
         assertThat(client.query("a").text("content")).isEqualTo("first");
     }
 
@@ -240,19 +248,20 @@ class ConfigClientProtocolTest {
 
     private void assertPollIsHeldUntil(String method, String md5) {
         String entry = "a%02" + group;
-        CompletableFuture<HttpResponse<String>> poll = CompletableFuture.supplyAsync(
-                () -> http.post("/v1/cs/configs/listener", "Listening-Configs=" + entry + "%02" + md5 + "%01"));
+        CompletableFuture<Response> poll = CompletableFuture.supplyAsync(
+                () -> http.body(Http.FORM, "Listening-Configs=" + entry + "%02" + md5 + "%01")
+                        .post("/v1/cs/configs/listener"));
         Await.until(
                 "the poll is held",
                 Duration.ofSeconds(20),
-                () -> http.send("GET", "/v3/admin/cs/config/listeners", "dataId", "a", "groupName", group)
+                () -> http.get("/v3/admin/cs/config/listeners", "dataId", "a", "groupName", group)
+                        .ok()
                         .contains("127.0.0.1"));
         assertThat(poll).isNotDone();
 
-        http.send(method, "/v1/cs/configs", "dataId", "a", "group", group, "content", "k=v");
+        http.exchange(method, "/v1/cs/configs", "dataId", "a", "group", group, "content", "k=v")
+                .ok();
 
-        assertThat(poll.join())
-                .extracting(HttpResponse::statusCode, HttpResponse::body)
-                .containsExactly(200, entry + "%01\n");
+        assertThat(poll.join()).extracting(Response::statusCode, Response::body).containsExactly(200, entry + "%01\n");
     }
 }

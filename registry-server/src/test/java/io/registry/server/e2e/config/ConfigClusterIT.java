@@ -2,14 +2,13 @@ package io.registry.server.e2e.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +62,8 @@ class ConfigClusterIT {
                 "\"listen\":true,\"configListenContexts\":[{" + entry(dataId, tenant) + ",\"md5\":\"" + md5 + "\"}]");
     }
 
-    private static AdminHttp http(int node) {
-        return new AdminHttp(cluster.node(node));
+    private static Http http(int node) {
+        return cluster.node(node).http();
     }
 
     @Test
@@ -91,7 +90,7 @@ class ConfigClusterIT {
             Await.until(
                     "another member has applied it",
                     SOON,
-                    () -> http(1).exchange("GET", "/v2/cs/config", "dataId", "basic", "group", "G")
+                    () -> http(1).get("/v2/cs/config", "dataId", "basic", "group", "G")
                             .body()
                             .contains("\"data\":\"k=v\""));
 
@@ -106,40 +105,38 @@ class ConfigClusterIT {
     void listenerQueriesCoverAllMembers() {
         try (SdkConnection listener = SdkConnection.register(cluster.node(1).port())) {
             listen(listener, "queried", "asked", "old");
-            CompletableFuture<String> poll =
-                    CompletableFuture.supplyAsync(() -> http(2).anonymous(HttpRequest.newBuilder(cluster.node(2)
-                                            .url("/v1/cs/configs/listener?Listening-Configs=polled%02G%02%02asked%01"))
-                                    .header("Long-Pulling-Timeout", "19000")
-                                    .POST(HttpRequest.BodyPublishers.noBody()))
-                            .body());
+            CompletableFuture<String> poll = CompletableFuture.supplyAsync(() -> cluster.node(2)
+                    .http()
+                    .anonymous()
+                    .header("Long-Pulling-Timeout", "19000")
+                    .post("/v1/cs/configs/listener?Listening-Configs=polled%02G%02%02asked%01")
+                    .body());
             Object[] entry = {"dataId", "queried", "group", "G", "tenant", "asked"};
             Await.until(
                     "the poll is shown",
                     SOON,
-                    () -> http(0).send("GET", "/v1/cs/listener", "ip", "127.0.0.1", "tenant", "asked")
+                    () -> http(0).get("/v1/cs/listener", "ip", "127.0.0.1", "tenant", "asked")
+                            .ok()
                             .contains("{\"polled+G+asked\":\"\",\"queried+G+asked\":\"old\"}"));
 
-            assertThat(http(0).send("GET", "/v1/cs/configs/listener", entry))
+            assertThat(http(0).get("/v1/cs/configs/listener", entry).ok())
                     .isEqualTo("{\"collectStatus\":200,\"lisentersGroupkeyStatus\":{\"127.0.0.1\":\"old\"}}");
-            assertThat(http(0).send("GET", "/v3/admin/cs/config/listener", entry))
+            assertThat(http(0).get("/v3/admin/cs/config/listener", entry).ok())
                     .contains("{\"queryType\":\"config\",\"listenersStatus\":{\"127.0.0.1\":\"old\"}}");
-            assertThat(http(0).send("GET", "/v3/admin/cs/listener", "ip", "127.0.0.1", "all", true))
+            assertThat(http(0).get("/v3/admin/cs/listener", "ip", "127.0.0.1", "all", true)
+                            .ok())
                     .contains("queried+G+asked");
             assertThat(List.of(
-                            http(0).send("GET", "/v3/admin/cs/listener", "ip", "127.0.0.1"),
-                            http(0).send("GET", "/v3/admin/cs/listener", "ip", "127.0.0.2", "all", true),
-                            http(0).send(
-                                            "GET",
-                                            "/v3/admin/cs/listener",
-                                            "ip",
-                                            "127.0.0.1",
-                                            "all",
-                                            true,
-                                            "aggregation",
-                                            false)))
+                            http(0).get("/v3/admin/cs/listener", "ip", "127.0.0.1")
+                                    .ok(),
+                            http(0).get("/v3/admin/cs/listener", "ip", "127.0.0.2", "all", true)
+                                    .ok(),
+                            http(0).get("/v3/admin/cs/listener", "ip", "127.0.0.1", "all", true, "aggregation", false)
+                                    .ok()))
                     .noneMatch(body -> body.contains("queried"));
 
-            http(2).send("POST", "/v1/cs/configs", "dataId", "polled", "group", "G", "tenant", "asked", "content", "x");
+            http(2).post("/v1/cs/configs", "dataId", "polled", "group", "G", "tenant", "asked", "content", "x")
+                    .ok();
             poll.join();
         }
     }
@@ -252,19 +249,12 @@ class ConfigClusterIT {
     void aPollOverHttpIsAnsweredWhenAnotherMemberTakesAChange() {
         String separator = "\u0002";
         String listened = "polled" + separator + "G" + separator + "" + "\u0001";
-        CompletableFuture<HttpResponse<String>> polled = CompletableFuture.supplyAsync(
-                () -> http(0).exchange("POST", "/v1/cs/configs/listener", "Listening-Configs", listened));
+        CompletableFuture<Response> polled = CompletableFuture.supplyAsync(
+                () -> http(0).post("/v1/cs/configs/listener", "Listening-Configs", listened));
         Await.until("the change is told", SOON, () -> {
             // Each is another text, for the poll may begin only after the first.
-            http(2).send(
-                            "POST",
-                            "/v1/cs/configs",
-                            "dataId",
-                            "polled",
-                            "group",
-                            "G",
-                            "content",
-                            "at " + System.nanoTime());
+            http(2).post("/v1/cs/configs", "dataId", "polled", "group", "G", "content", "at " + System.nanoTime())
+                    .ok();
             return polled.isDone();
         });
 
@@ -273,14 +263,16 @@ class ConfigClusterIT {
 
     @Test
     void acknowledgedWriteSurvivesARestartOfAllMembers() {
-        http(0).send("POST", "/v1/cs/configs", "dataId", "kept", "group", "G", "content", "for good");
+        http(0).post("/v1/cs/configs", "dataId", "kept", "group", "G", "content", "for good")
+                .ok();
 
         cluster.nodes().forEach(node -> node.kill());
         cluster.nodes().forEach(node -> node.launch());
         cluster.nodes().forEach(node -> node.awaitReady());
 
         for (int i = 0; i < 3; i++) {
-            assertThat(http(i).send("GET", "/v1/cs/configs", "dataId", "kept", "group", "G"))
+            assertThat(http(i).get("/v1/cs/configs", "dataId", "kept", "group", "G")
+                            .ok())
                     .isEqualTo("for good");
         }
     }

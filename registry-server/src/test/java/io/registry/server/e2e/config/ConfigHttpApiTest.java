@@ -3,13 +3,12 @@ package io.registry.server.e2e.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.query.Paging;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,13 +33,11 @@ class ConfigHttpApiTest {
     private static final List<String> LISTS =
             List.of(V1, V2 + "/searchDetail", ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail");
 
-    private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
     private final String namespace = Unique.name("api");
 
     ConfigHttpApiTest(TestServer server) {
-        this.server = server;
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @ParameterizedTest
@@ -71,16 +68,12 @@ class ConfigHttpApiTest {
         publish("dataId=a&group=G&content=new");
         String md5 = entry(namespace, "a").path("md5").asString();
 
-        HttpResponse<String> stale = write(path, "dataId=a&group=G&content=mine&casMd5=STALE");
+        Response stale = write(path, "dataId=a&group=G&content=mine&casMd5=STALE");
         assertThat(stale.statusCode()).isEqualTo(500);
         assertThat(stale.body()).contains("Cas publish fail");
         String address = path + "?dataId=a&group=G&content=mine&casMd5=STALE&namespaceId=" + namespace;
-        assertThat(http.anonymous(Administrator.request(server.url(address))
-                                .header("casMd5", md5)
-                                .POST(HttpRequest.BodyPublishers.noBody()))
-                        .statusCode())
-                .isEqualTo(400);
-        assertThat(http.form("DELETE", address, "").body()).contains("Cas publish fail");
+        assertThat(http.header("casMd5", md5).post(address).statusCode()).isEqualTo(400);
+        assertThat(http.delete(address).body()).contains("Cas publish fail");
         assertThat(fields(namespace, "a")).startsWith("new");
 
         done(write(path, "dataId=a&group=G&content=mine&casMd5=" + md5));
@@ -88,8 +81,8 @@ class ConfigHttpApiTest {
 
         String removal =
                 address.replace("STALE", entry(namespace, "a").path("md5").asString());
-        done(http.form("DELETE", removal, ""));
-        done(http.form("DELETE", removal, ""));
+        done(http.delete(removal));
+        done(http.delete(removal));
         assertThat(names(V1, "search=blur")).isEmpty();
     }
 
@@ -101,8 +94,8 @@ class ConfigHttpApiTest {
         done(write(path, entry + (path.equals(V1) ? "groupName=" : "groupName=&tenant=")));
 
         assertThat(write(path, entry + "groupName=H").body()).contains("'groupName': H", "the same as group");
-        HttpResponse<String> retagged = write(path, entry + "configTags=x&config_tags=y");
-        HttpResponse<String> elsewhere = write(path, entry + "tenant=" + namespace + "2");
+        Response retagged = write(path, entry + "configTags=x&config_tags=y");
+        Response elsewhere = write(path, entry + "tenant=" + namespace + "2");
         if (path.equals(V1)) {
             // As Nacos's console sends them.
             assertThat(fields(namespace, "a")).endsWith("y");
@@ -119,16 +112,19 @@ class ConfigHttpApiTest {
         String blank = entry + "&tenant=&namespaceId=" + namespace;
         publish(entry + "&content=own");
 
-        done(http.post(V1, blank + "&content=shared"));
-        assertThat(http.form("GET", V1 + "?" + blank, "").body()).isEqualTo("shared");
+        done(http.body(Http.FORM, blank + "&content=shared").post(V1));
+        assertThat(http.get(V1 + "?" + blank).body()).isEqualTo("shared");
         assertThat(fields("public", namespace)).startsWith("shared");
-        done(http.form("DELETE", V1, blank));
-        assertThat(http.form("GET", V1 + "?" + entry, "").statusCode()).isEqualTo(404);
+        done(http.body(Http.FORM, blank).delete(V1));
+        assertThat(http.get(V1 + "?" + entry).statusCode()).isEqualTo(404);
 
         assertThat(List.of(
-                        http.form("DELETE", V1, "delType=ids&tenant=&ids=" + id(namespace)),
-                        http.form("DELETE", ADMIN + "/batch", "namespaceId=&ids=" + id(namespace)),
-                        http.form("DELETE", ADMIN, entry + "&namespaceId=&tenant=" + namespace)))
+                        http.body(Http.FORM, "delType=ids&tenant=&ids=" + id(namespace))
+                                .delete(V1),
+                        http.body(Http.FORM, "namespaceId=&ids=" + id(namespace))
+                                .delete(ADMIN + "/batch"),
+                        http.body(Http.FORM, entry + "&namespaceId=&tenant=" + namespace)
+                                .delete(ADMIN)))
                 .allMatch(answer -> answer.statusCode() == 400);
         assertThat(fields(namespace, namespace)).startsWith("own");
     }
@@ -138,9 +134,12 @@ class ConfigHttpApiTest {
         String instance = "serviceName=" + namespace + "&ip=127.0.0.9&port=80&";
 
         assertThat(List.of(
-                        http.post("/v1/ns/instance", instance + "enabled=false&enable=true"),
-                        http.post("/v1/ns/instance", instance + "clusterName=A&cluster=B"),
-                        http.form("PUT", "/v1/ns/health/instance", instance + "healthy=false&valid=true")))
+                        http.body(Http.FORM, instance + "enabled=false&enable=true")
+                                .post("/v1/ns/instance"),
+                        http.body(Http.FORM, instance + "clusterName=A&cluster=B")
+                                .post("/v1/ns/instance"),
+                        http.body(Http.FORM, instance + "healthy=false&valid=true")
+                                .put("/v1/ns/health/instance")))
                 .allMatch(answer -> answer.statusCode() == 400 && answer.body().contains("the same as"));
     }
 
@@ -151,18 +150,19 @@ class ConfigHttpApiTest {
 
         assertThat(names(V1, "search=true&dataId=a")).containsExactly("a");
         assertThat(names(V1, "search=blur&ids=" + unsignedId)).containsExactly("a");
-        done(http.form("DELETE", V1, "delType=one&dataId=a&group=G&tenant=" + namespace));
+        done(http.body(Http.FORM, "delType=one&dataId=a&group=G&tenant=" + namespace)
+                .delete(V1));
         assertThat(names(V1, "search=blur")).isEmpty();
     }
 
     @Test
     void catalogHasTheDetailsOfAnEntry() {
         String catalog = V1 + "/catalog?dataId=a&group=G&tenant=" + namespace;
-        assertThat(done(http.form("GET", catalog, ""))).isEqualTo("{\"code\":200,\"message\":null,\"data\":null}");
+        assertThat(done(http.get(catalog))).isEqualTo("{\"code\":200,\"message\":null,\"data\":null}");
 
         publish("dataId=a&group=G&content=secret&type=json&desc=Limits");
 
-        assertThat(done(http.form("GET", catalog, "")))
+        assertThat(done(http.get(catalog)))
                 .contains("\"createIp\":\"127.0.0.1\",\"desc\":\"Limits\",\"type\":\"json\",\"configTags\":null")
                 .doesNotContain("secret");
     }
@@ -189,7 +189,7 @@ class ConfigHttpApiTest {
         done(multipart("/v1/ns/instance", "serviceName", namespace, "ip", "127.0.0.9", "port", "80"));
         done(multipart("/v3/auth/user/login", "username", "nacos", "password", Administrator.PASSWORD));
 
-        assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", namespace))
+        assertThat(http.get("/v1/ns/instance/list", "serviceName", namespace).ok())
                 .contains("127.0.0.9");
     }
 
@@ -199,12 +199,12 @@ class ConfigHttpApiTest {
         String form = "dataId=a&group=G&content=" + "%41".repeat(limit);
 
         done(write(V1, form));
-        HttpResponse<String> longer = write(ADMIN, form + "%41");
+        Response longer = write(ADMIN, form + "%41");
 
         assertThat(fields(namespace, "a").get(0).length()).isEqualTo(limit);
         assertThat(longer.statusCode()).isEqualTo(400);
         assertThat(longer.body()).contains("at most " + limit);
-        http.send("DELETE", V1, "dataId", "a", "group", "G", "tenant", namespace);
+        http.delete(V1, "dataId", "a", "group", "G", "tenant", namespace).ok();
     }
 
     @Test
@@ -242,15 +242,15 @@ class ConfigHttpApiTest {
     @Test
     void searchSpansNamespacesButAnExportDoesNot() {
         publish("dataId=" + namespace + "&group=G&content=1");
-        done(http.post(V1, "dataId=" + namespace + "&group=G&content=2&tenant=" + namespace + "2"));
+        done(http.body(Http.FORM, "dataId=" + namespace + "&group=G&content=2&tenant=" + namespace + "2")
+                .post(V1));
 
         for (String list : LISTS) {
-            assertThat(json(http.exchange("GET", list, "search", "blur", "namespaceId", "*", "dataId", namespace))
+            assertThat(json(http.get(list, "search", "blur", "namespaceId", "*", "dataId", namespace))
                             .findValuesAsString("namespaceId"))
                     .containsExactly(namespace, namespace + "2");
         }
-        assertThat(http.exchange("GET", ADMIN + "/export", "namespaceId", "*").statusCode())
-                .isEqualTo(400);
+        assertThat(http.get(ADMIN + "/export", "namespaceId", "*").statusCode()).isEqualTo(400);
     }
 
     @Test
@@ -266,9 +266,9 @@ class ConfigHttpApiTest {
             assertThat(names(list, "search=accurate&dataId=&group=&pageNo=1&pageSize=1000"))
                     .hasSize(Paging.SIZE_MAX + 2);
         }
-        List<String> ids = json(http.exchange("GET", ADMIN + "/list", "tenant", namespace, "pageSize", 1000))
+        List<String> ids = json(http.get(ADMIN + "/list", "tenant", namespace, "pageSize", 1000))
                 .findValuesAsString("id");
-        done(http.form("DELETE", ADMIN + "/batch", "ids=" + String.join(",", ids)));
+        done(http.body(Http.FORM, "ids=" + String.join(",", ids)).delete(ADMIN + "/batch"));
         assertThat(names(V1, "search=blur")).isEmpty();
     }
 
@@ -281,7 +281,8 @@ class ConfigHttpApiTest {
     void cloneFollowsItsPolicy(String start, String idField, String nameField) {
         String target = namespace + "2";
         publish("dataId=a&group=G&content=1&type=json&appName=shop&desc=Limits&configTags=eu");
-        done(http.post(V1, "dataId=a&group=G&content=old&tenant=" + target));
+        done(http.body(Http.FORM, "dataId=a&group=G&content=old&tenant=" + target)
+                .post(V1));
         String same = "{\"" + idField + "\":\"" + id("a") + "\"}";
         String both = "[" + same + ",{\"" + idField + "\":" + id("a") + ",\"" + nameField + "\":\"b\"}]";
         String path = start + target;
@@ -311,11 +312,11 @@ class ConfigHttpApiTest {
         String both = start + id("a") + "&ids=" + id("b");
 
         assertThat(List.of(start, both + ",x", both + "&namespaceId=other"))
-                .allMatch(path -> http.form("DELETE", path, "").statusCode() == 400);
+                .allMatch(path -> http.delete(path).statusCode() == 400);
         assertThat(names(V1, "search=blur")).hasSize(3);
 
-        assertThat(done(http.form("DELETE", both, ""))).endsWith("\"data\":true}");
-        done(http.form("DELETE", both, ""));
+        assertThat(done(http.delete(both))).endsWith("\"data\":true}");
+        done(http.delete(both));
         assertThat(names(V1, "search=blur")).containsExactly("c");
     }
 
@@ -353,8 +354,7 @@ class ConfigHttpApiTest {
         List<String> copies = IntStream.range(0, 200)
                 .mapToObj(i -> "{\"configId\":" + id + ",\"targetDataId\":\"copy" + i + "\"}")
                 .toList();
-        HttpResponse<String> answer =
-                send(ADMIN + "/clone?namespaceId=" + namespace, "application/json", copies.toString());
+        Response answer = send(ADMIN + "/clone?namespaceId=" + namespace, "application/json", copies.toString());
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains("20000000 characters");
     }
@@ -363,12 +363,12 @@ class ConfigHttpApiTest {
         done(write(ADMIN, form));
     }
 
-    private HttpResponse<String> write(String path, String form) {
-        return http.post(path, "namespaceId=" + namespace + "&" + form);
+    private Response write(String path, String form) {
+        return http.body(Http.FORM, "namespaceId=" + namespace + "&" + form).post(path);
     }
 
     /** Takes names and values in turn. */
-    private HttpResponse<String> multipart(String path, String... fields) {
+    private Response multipart(String path, String... fields) {
         StringBuilder body = new StringBuilder();
         for (int i = 0; i < fields.length; i += 2) {
             body.append("--edge\r\nContent-Disposition: form-data; name=\"" + fields[i] + "\"\r\n\r\n" + fields[i + 1]
@@ -377,19 +377,16 @@ class ConfigHttpApiTest {
         return send(path, "multipart/form-data; boundary=edge", body + "--edge--\r\n");
     }
 
-    private HttpResponse<String> send(String path, String type, String body) {
-        return http.anonymous(Administrator.request(server.url(path))
-                .header("Content-Type", type)
-                .POST(HttpRequest.BodyPublishers.ofString(body)));
+    private Response send(String path, String type, String body) {
+        return http.body(type, body).post(path);
     }
 
     private List<String> names(String list, String query) {
-        return json(http.form("GET", list + "?namespaceId=" + namespace + "&" + query, ""))
-                .findValuesAsString("dataId");
+        return json(http.get(list + "?namespaceId=" + namespace + "&" + query)).findValuesAsString("dataId");
     }
 
     private JsonNode entry(String tenant, String dataId) {
-        return json(http.exchange("GET", CONSOLE, "namespaceId", tenant, "groupName", "G", "dataId", dataId))
+        return json(http.get(CONSOLE, "namespaceId", tenant, "groupName", "G", "dataId", dataId))
                 .path("data");
     }
 
@@ -404,11 +401,11 @@ class ConfigHttpApiTest {
                 .toList();
     }
 
-    private static JsonNode json(HttpResponse<String> answer) {
+    private static JsonNode json(Response answer) {
         return JsonMapper.shared().readTree(done(answer));
     }
 
-    private static String done(HttpResponse<String> answer) {
+    private static String done(Response answer) {
         assertThat(answer.statusCode()).as("%s %s", answer.uri(), answer.body()).isEqualTo(200);
         return answer.body();
     }

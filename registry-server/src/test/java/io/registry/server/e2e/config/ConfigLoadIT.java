@@ -2,9 +2,9 @@ package io.registry.server.e2e.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -144,9 +144,9 @@ class ConfigLoadIT {
                         "--registry.limits.connections-per-address=11000",
                         "--registry.limits.connections-per-application=11000");
                 ConfigClient writer = ConfigClient.on(server, "G")) {
-            AdminHttp http = new AdminHttp(server);
-            Runnable register =
-                    () -> http.send("POST", "/v1/ns/instance", "serviceName", "s", "ip", "127.0.0.1", "port", 80);
+            Http http = server.http().ownConnections();
+            Runnable register = () -> http.post("/v1/ns/instance", "serviceName", "s", "ip", "127.0.0.1", "port", 80)
+                    .ok();
             IntStream.range(0, 200).forEach(i -> register.run());
             long empty = server.heapAfterCollection();
             IntStream.range(0, LISTENERS).forEach(i -> listeners.add(ConfigClient.on(server, "G")));
@@ -189,7 +189,7 @@ class ConfigLoadIT {
         List<Socket> polls = new ArrayList<>();
         try (TestServer server = TestServer.forkWithHeap(4_500, "--registry.limits.http-connections=16384");
                 ConfigClient writer = ConfigClient.on(server, "G")) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http().ownConnections();
             long empty = server.heapAfterCollection();
             while (polls.size() < POLLS) {
                 Socket socket = new Socket(server.host(), server.port());
@@ -198,7 +198,7 @@ class ConfigLoadIT {
                 socket.getOutputStream().write(request);
                 if (polls.size() % 50 == 0) {
                     // Queues behind the polls, and shows that they hold no thread.
-                    http.send("GET", "/v1/cs/health");
+                    http.get("/v1/cs/health").ok();
                 }
             }
             figure("heap bytes per long poll", (server.heapAfterCollection() - empty) / (double) POLLS);

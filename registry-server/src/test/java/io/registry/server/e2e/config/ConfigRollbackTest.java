@@ -2,16 +2,14 @@ package io.registry.server.e2e.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.FileSearch;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +29,12 @@ class ConfigRollbackTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
     private final String namespace = Unique.name("past");
 
     ConfigRollbackTest(TestServer server) {
         this.server = server;
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @Test
@@ -250,7 +248,8 @@ class ConfigRollbackTest {
 
     @Test
     void aRewindNeedsItsNamespaceNamed() {
-        HttpResponse<String> answer = http.post(HISTORY + "/rewind", "namespace=" + namespace + "&atMillis=0");
+        Response answer =
+                http.body(Http.FORM, "namespace=" + namespace + "&atMillis=0").post(HISTORY + "/rewind");
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains("namespaceId");
@@ -260,8 +259,7 @@ class ConfigRollbackTest {
     @Test
     void aRewindRejectsAFilter() {
         publish("kept", "text");
-        HttpResponse<String> answer =
-                send("POST", HISTORY + "/rewind", "atMillis=0&evenIfIncomplete=true&dataId=other");
+        Response answer = send("POST", HISTORY + "/rewind", "atMillis=0&evenIfIncomplete=true&dataId=other");
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains("whole namespace");
         assertThat(text("kept")).isEqualTo("text");
@@ -285,8 +283,7 @@ class ConfigRollbackTest {
         Await.until(
                 detail,
                 SOON,
-                () -> http.send("GET", "/v3/admin/core/ops/flight", "limit", 1_000)
-                        .contains(detail));
+                () -> http.get("/v3/admin/core/ops/flight", "limit", 1_000).ok().contains(detail));
     }
 
     private void publish(String dataId, String text) {
@@ -306,19 +303,17 @@ class ConfigRollbackTest {
     }
 
     private JsonNode data(String method, String path, String parameters) {
-        HttpResponse<String> answer = send(method, path, parameters);
+        Response answer = send(method, path, parameters);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return json(answer).path("data");
     }
 
-    private HttpResponse<String> send(String method, String path, String parameters) {
+    private Response send(String method, String path, String parameters) {
         return http.exchange(method, target(path, parameters));
     }
 
-    private HttpResponse<String> withHeader(String parameters, String casMd5) {
-        return http.anonymous(Administrator.request(server.url(target(HISTORY + "/rollback", parameters)))
-                .header("casMd5", casMd5)
-                .POST(HttpRequest.BodyPublishers.noBody()));
+    private Response withHeader(String parameters, String casMd5) {
+        return server.http().header("casMd5", casMd5).post(target(HISTORY + "/rollback", parameters));
     }
 
     private String target(String path, String parameters) {
@@ -326,7 +321,7 @@ class ConfigRollbackTest {
         return path + "?" + group + "namespaceId=" + namespace + "&" + parameters.replace(' ', '+');
     }
 
-    private static JsonNode json(HttpResponse<String> answer) {
+    private static JsonNode json(Response answer) {
         return JsonMapper.shared().readTree(answer.body());
     }
 }

@@ -3,18 +3,16 @@ package io.registry.server.e2e.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Envelope;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,14 +41,14 @@ class GrayReleaseTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
     private final String namespace = Unique.name("gray");
     private final List<Listener> listeners = new ArrayList<>();
     private int fences;
 
     GrayReleaseTest(TestServer server) {
         this.server = server;
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterEach
@@ -101,7 +99,7 @@ class GrayReleaseTest {
                 .isEqualTo("true");
 
         assertThat(inside.join()).startsWith("a%02G");
-        HttpResponse<String> read = send("GET", V1, "", "X-Forwarded-For", "10.0.0.1");
+        Response read = send("GET", V1, "", "X-Forwarded-For", "10.0.0.1");
         assertThat(read.body()).isEqualTo("new");
         assertThat(read.headers().firstValue("isBeta")).hasValue("true");
         CompletableFuture<String> again = poll("new", "X-Forwarded-For", "10.0.0.1");
@@ -194,7 +192,7 @@ class GrayReleaseTest {
 
         data("PUT", GRAY, "grayName=first&addresses=10.0.0.1&content=a:1&type=yaml");
 
-        assertThat(http.exchange("DELETE", "/v3/admin/core/namespace", "namespaceId", namespace)
+        assertThat(http.delete("/v3/admin/core/namespace", "namespaceId", namespace)
                         .body())
                 .contains("1 gray release");
         assertThat(notified()).containsExactly(inside);
@@ -210,7 +208,7 @@ class GrayReleaseTest {
         data("DELETE", ENTRY, "casMd5=any");
         assertThat(notified()).containsExactly(inside);
         assertThat(inside.read().errorCode()).isEqualTo(300);
-        assertThat(http.send("GET", HISTORY + "/deleted", "namespaceId", namespace))
+        assertThat(http.get(HISTORY + "/deleted", "namespaceId", namespace).ok())
                 .contains("\"totalCount\":0");
     }
 
@@ -255,7 +253,8 @@ class GrayReleaseTest {
         Await.until(
                 "audited",
                 SOON,
-                () -> http.send("GET", "/v3/admin/core/ops/flight", "limit", 1_000)
+                () -> http.get("/v3/admin/core/ops/flight", "limit", 1_000)
+                        .ok()
                         .contains(namespace + "@@G@@a grayName=x percent=5"));
     }
 
@@ -280,15 +279,8 @@ class GrayReleaseTest {
         assertThat(diff.path("updateExtInfo").asString()).contains("expr\\\":\\\"50\\");
         assertThat(status("POST", HISTORY + "/rollback", widening)).isEqualTo("400 20002");
 
-        assertThat(http.send(
-                        "POST",
-                        HISTORY + "/rewind",
-                        "namespaceId",
-                        namespace,
-                        "atMillis",
-                        then,
-                        "evenIfIncomplete",
-                        true))
+        assertThat(http.post(HISTORY + "/rewind", "namespaceId", namespace, "atMillis", then, "evenIfIncomplete", true)
+                        .ok())
                 .contains("\"changeCount\":1", "\"grayCount\":1");
         assertThat(data("GET", ENTRY, "").path("content").asString()).isEqualTo("old");
         assertThat(data("GET", GRAY, "").at("/0/percent").asInt()).isEqualTo(50);
@@ -327,7 +319,7 @@ class GrayReleaseTest {
     void aBadRuleIsNamedAndChangesNothing(String method, String path, String parameters, String message) {
         data("POST", ENTRY, "content=old&type=yaml");
 
-        HttpResponse<String> answer = send(method, ENTRY + path, parameters + "&content=new");
+        Response answer = send(method, ENTRY + path, parameters + "&content=new");
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(json(answer).path("data").asString().replace("'", "")).contains(message);
@@ -398,7 +390,8 @@ class GrayReleaseTest {
 
     /** Returns the listeners that hear of the entry before they hear of the fence. */
     private List<Listener> notified() {
-        http.send("POST", ENTRY, "namespaceId", namespace, "groupName", "G", "dataId", "fence", "content", ++fences);
+        http.post(ENTRY, "namespaceId", namespace, "groupName", "G", "dataId", "fence", "content", ++fences)
+                .ok();
         List<Listener> notified = new ArrayList<>();
         for (Listener each : listeners) {
             while (each.client.awaitChange().text("dataId").equals("a")) {
@@ -430,24 +423,22 @@ class GrayReleaseTest {
     }
 
     private JsonNode data(String method, String path, String parameters) {
-        HttpResponse<String> answer = send(method, path, parameters);
+        Response answer = send(method, path, parameters);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return json(answer).path("data");
     }
 
     private String status(String method, String path, String parameters) {
-        HttpResponse<String> answer = send(method, path, parameters);
+        Response answer = send(method, path, parameters);
         return answer.statusCode() + " " + json(answer).path("code");
     }
 
-    private HttpResponse<String> send(String method, String path, String parameters, String... headers) {
+    private Response send(String method, String path, String parameters, String... headers) {
         String target = path + "?dataId=a&groupName=G&namespaceId=" + namespace + "&" + parameters.replace(' ', '+');
-        HttpRequest.Builder request =
-                Administrator.request(server.url(target)).method(method, HttpRequest.BodyPublishers.noBody());
-        return http.anonymous(headers.length == 0 ? request : request.headers(headers));
+        return http.headers(headers).exchange(method, target);
     }
 
-    private static JsonNode json(HttpResponse<String> answer) {
+    private static JsonNode json(Response answer) {
         return JsonMapper.shared().readTree(answer.body());
     }
 }

@@ -4,8 +4,8 @@ import static io.registry.server.testkit.NamingClient.instance;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
@@ -16,9 +16,6 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +46,6 @@ class BoundsIT {
     private static final int LONG = 1_500_000;
 
     private static TestServer server;
-    private static AdminHttp http;
     private static NamingClient client;
     private static DatagramSocket pushes;
 
@@ -58,7 +54,7 @@ class BoundsIT {
     /** The response: whether the server failed, and its message. */
     private record Reply(boolean failed, String text) {
 
-        static Reply of(HttpResponse<String> answer) {
+        static Reply of(Response answer) {
             return new Reply(answer.statusCode() >= 500, answer.body());
         }
 
@@ -150,7 +146,6 @@ class BoundsIT {
         // A snapshot holds copies of all instances for a moment, which would be taken for what a row has left.
         server = TestServer.forkWithHeap(
                 HEAP_MEGABYTES, "--registry.limits.persistent-percent=1", "--registry.distro.snapshot-interval=1h");
-        http = new AdminHttp(server);
         client = NamingClient.on(server.port());
         pushes = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         ok("InstanceResponse", client.register("one", "10.0.0.1", 1));
@@ -236,15 +231,11 @@ class BoundsIT {
         };
     }
 
-    private static Reply form(String method, String path, String... parameters) {
-        String form = IntStream.range(0, parameters.length / 2)
-                .mapToObj(
-                        i -> parameters[2 * i] + "=" + URLEncoder.encode(parameters[2 * i + 1], StandardCharsets.UTF_8))
-                .collect(Collectors.joining("&"));
-        return Reply.of(http.anonymous(Administrator.request(server.url(path))
-                .header("Content-Type", "application/x-www-form-urlencoded")
+    private static Reply form(String method, String path, Object... parameters) {
+        return Reply.of(server.http()
                 .header("User-Agent", "Nacos-Java-Client:v1.4.6")
-                .method(method, HttpRequest.BodyPublishers.ofString(form))));
+                .form(parameters)
+                .exchange(method, path));
     }
 
     private static Message batch(String service, int size) {

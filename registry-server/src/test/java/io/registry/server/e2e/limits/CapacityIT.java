@@ -5,8 +5,8 @@ import static io.registry.server.testkit.RawConnections.head;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.RawConnections;
@@ -113,20 +113,20 @@ class CapacityIT {
     @Test
     @Order(1)
     void slowNames() throws IOException, InterruptedException {
-        AdminHttp http = new AdminHttp(exhausted);
+        Http http = exhausted.http().ownConnections();
         try (SlowHostsFile dns = new SlowHostsFile(hostsFile(exhausted.port()))) {
             for (int i = 0; i < 24; i++) {
-                http.send(
-                        "POST",
-                        "/v1/ns/instance",
-                        "serviceName",
-                        "db",
-                        "ip",
-                        "db" + i + ".test",
-                        "port",
-                        1,
-                        "ephemeral",
-                        false);
+                http.post(
+                                "/v1/ns/instance",
+                                "serviceName",
+                                "db",
+                                "ip",
+                                "db" + i + ".test",
+                                "port",
+                                1,
+                                "ephemeral",
+                                false)
+                        .ok();
             }
             awaitLog("check-resolver");
 
@@ -158,8 +158,11 @@ class CapacityIT {
     @Test
     @Order(4)
     void threads() throws IOException {
-        new AdminHttp(exhausted)
-                .send("POST", "/v1/cs/configs", "dataId", "d", "group", "g", "content", "x".repeat(12_000));
+        exhausted
+                .http()
+                .ownConnections()
+                .post("/v1/cs/configs", "dataId", "d", "group", "g", "content", "x".repeat(12_000))
+                .ok();
         clients.open(4, get("/v1/cs/configs?dataId=d&group=g").repeat(800));
 
         survives("http-threads", () -> {});
@@ -218,9 +221,10 @@ class CapacityIT {
         };
         restarted.kill();
         ok("InstanceResponse", application.register(resource, "127.0.0.11", 1));
-        new AdminHttp(bystander)
-                .send(
-                        "POST",
+        bystander
+                .http()
+                .ownConnections()
+                .post(
                         "/v1/ns/instance",
                         "serviceName",
                         resource + "-persistent",
@@ -229,7 +233,8 @@ class CapacityIT {
                         "port",
                         1,
                         "ephemeral",
-                        false);
+                        false)
+                .ok();
         restarted.launch();
         await("ready again", meanwhile, restarted::isReady);
 
@@ -251,7 +256,11 @@ class CapacityIT {
         await("the log names " + resource, meanwhile, () -> exhausted.log().contains("resource=" + resource));
         assertThat(timesReached(resource, metrics(exhausted))).isGreaterThan(timesReached(resource, metricsBefore));
         assertAnswers("/v3/admin/core/state/problems");
-        assertThat(new AdminHttp(bystander).send("GET", "/v3/admin/core/state/problems"))
+        assertThat(bystander
+                        .http()
+                        .ownConnections()
+                        .get("/v3/admin/core/state/problems")
+                        .ok())
                 .contains(exhausted.address() + " " + resource);
         assertThat(exhausted.log()).doesNotContain("OutOfMemoryError", " ERROR ");
     }
@@ -275,8 +284,10 @@ class CapacityIT {
 
     private boolean lists(String service, String ip) {
         String group = service.endsWith("-persistent") ? "DEFAULT_GROUP" : NamingClient.GROUP;
-        return new AdminHttp(restarted)
-                .exchange("GET", "/v1/ns/instance/list", "serviceName", service, "groupName", group)
+        return restarted
+                .http()
+                .ownConnections()
+                .get("/v1/ns/instance/list", "serviceName", service, "groupName", group)
                 .body()
                 .contains(ip);
     }
@@ -286,7 +297,7 @@ class CapacityIT {
     }
 
     private static String metrics(TestServer member) {
-        return new AdminHttp(member).send("GET", "/actuator/prometheus");
+        return member.http().ownConnections().get("/actuator/prometheus").ok();
     }
 
     private static double timesReached(String resource, String metrics) {

@@ -5,7 +5,6 @@ import static io.registry.server.testkit.WireAssert.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
@@ -123,7 +122,7 @@ class ClientMessageLimitTest {
     }
 
     private static String problems(TestServer server) {
-        return new AdminHttp(server).send("GET", "/v3/admin/core/state/problems");
+        return server.http().get("/v3/admin/core/state/problems").ok();
     }
 
     @Test

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class ConnectionLimitsTest {
     private static final int PENDING_MAX = 8;
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     private final List<SdkConnection> opened = new ArrayList<>();
 
@@ -49,7 +49,7 @@ class ConnectionLimitsTest {
                 "--registry.limits.connections-per-address=3",
                 "--registry.limits.connections-per-application=2",
                 "--registry.limits.connections-pending=" + PENDING_MAX);
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -62,7 +62,7 @@ class ConnectionLimitsTest {
         Await.until(
                 "no connection",
                 SOON,
-                () -> http.send("GET", "/v2/core/loader/current").equals("{}"));
+                () -> http.get("/v2/core/loader/current").ok().equals("{}"));
     }
 
     @AfterEach

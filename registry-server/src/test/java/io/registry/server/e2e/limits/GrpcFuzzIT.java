@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.distro.sim.engine.Seeds;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
@@ -145,7 +145,7 @@ class GrpcFuzzIT {
     }
 
     private static void nothingLeft() {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         for (String figure : List.of("connections", "instances", "subscribers", "services")) {
             Await.until(
                     "no " + figure + " left:\n" + metrics(http),
@@ -156,10 +156,11 @@ class GrpcFuzzIT {
         }
     }
 
-    private static String metrics(AdminHttp http) {
+    private static String metrics(Http http) {
         return String.join(
                 "\n",
-                http.send("GET", "/actuator/prometheus")
+                http.get("/actuator/prometheus")
+                        .ok()
                         .lines()
                         .filter(line -> line.startsWith("registry_"))
                         .toList());

@@ -11,7 +11,7 @@ import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.RecordJson;
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -36,7 +36,7 @@ class PageSizeTest {
 
     @Test
     void listsOfInstancesAreNotShortened(TestServer server) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         String service = Unique.name("paged");
         String query = "?pageNo=1&pageSize=" + Integer.MAX_VALUE + "&clusterName=DEFAULT&serviceName=DEFAULT_GROUP@@"
                 + service;
@@ -55,10 +55,11 @@ class PageSizeTest {
             for (String list :
                     List.of("/v1/ns/catalog/instances", "/v2/ns/catalog/instances", "/v3/console/ns/instance/list")) {
                 JsonNode page = JsonMapper.shared()
-                        .readTree(http.form("GET", list + query, "").body());
+                        .readTree(http.body(Http.FORM, "").get(list + query).body());
                 assertThat(page.findValues("port")).as(list).hasSize(COUNT);
             }
-            assertThat(http.form("GET", "/v3/admin/ns/catalog/service" + query, "")
+            assertThat(http.body(Http.FORM, "")
+                            .get("/v3/admin/ns/catalog/service" + query)
                             .body())
                     .contains("'pageSize'", "at most 500 for a list of 501 items");
         }
@@ -68,8 +69,9 @@ class PageSizeTest {
     void largePageBehindTheEndOfAMergedListIsEmpty(TestServer server) {
         String query = "?pageNo=2&pageSize=9999&groupName=G&dataId=" + Unique.name("paged");
 
-        assertThat(new AdminHttp(server)
-                        .form("GET", "/v3/admin/cs/config/listeners" + query, "")
+        assertThat(server.http()
+                        .body(Http.FORM, "")
+                        .get("/v3/admin/cs/config/listeners" + query)
                         .body())
                 .contains("\"pageItems\":[]");
     }

@@ -8,12 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ class RegistrationLimitsTest {
     private static final int BODY_BYTES_MAX = 2_048;
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     private NamingClient client;
 
@@ -46,7 +46,7 @@ class RegistrationLimitsTest {
                 "--registry.limits.http-body=2KB",
                 "--registry.limits.grpc-message=8KB",
                 "--registry.empty-service.expire-after=1s");
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -59,7 +59,7 @@ class RegistrationLimitsTest {
         Await.until(
                 "no service",
                 Duration.ofSeconds(10),
-                () -> http.send("GET", "/v1/ns/health/server").contains("total services: 0,"));
+                () -> http.get("/v1/ns/health/server").ok().contains("total services: 0,"));
         client = NamingClient.on(server.port());
     }
 
@@ -74,25 +74,34 @@ class RegistrationLimitsTest {
             ok("InstanceResponse", client.register(service, "10.0.0.1", 1));
         }
 
-        assertRefused(429, NO_MORE_SERVICES, http.post("/v1/ns/instance", "serviceName=four&ip=10.0.0.1&port=1"));
-        assertRefused(429, NO_MORE_SERVICES, http.post("/v1/ns/service", "serviceName=four"));
         assertRefused(
                 429,
                 NO_MORE_SERVICES,
-                http.post("/v1/ns/instance", "serviceName=four&ip=10.0.0.1&port=1&ephemeral=false"));
+                http.body(Http.FORM, "serviceName=four&ip=10.0.0.1&port=1").post("/v1/ns/instance"));
+        assertRefused(
+                429, NO_MORE_SERVICES, http.body(Http.FORM, "serviceName=four").post("/v1/ns/service"));
         assertRefused(
                 429,
                 NO_MORE_SERVICES,
-                http.exchange(
-                        "PUT",
+                http.body(Http.FORM, "serviceName=four&ip=10.0.0.1&port=1&ephemeral=false")
+                        .post("/v1/ns/instance"));
+        assertRefused(
+                429,
+                NO_MORE_SERVICES,
+                http.put(
                         "/v1/ns/instance/beat",
                         "serviceName",
                         "four",
                         "beat",
                         "{\"ip\":\"10.0.0.1\",\"port\":1,\"serviceName\":\"four\",\"cluster\":\"DEFAULT\"}"));
-        assertEnvelope(NO_MORE_SERVICES, http.post("/v2/ns/instance", "serviceName=four&ip=10.0.0.1&port=1"));
-        assertEnvelope(NO_MORE_SERVICES, http.post("/v2/ns/service", "serviceName=four"));
-        assertEnvelope(NO_MORE_SERVICES, http.post("/v3/client/ns/instance", "serviceName=four&ip=10.0.0.1&port=1"));
+        assertEnvelope(
+                NO_MORE_SERVICES,
+                http.body(Http.FORM, "serviceName=four&ip=10.0.0.1&port=1").post("/v2/ns/instance"));
+        assertEnvelope(
+                NO_MORE_SERVICES, http.body(Http.FORM, "serviceName=four").post("/v2/ns/service"));
+        assertEnvelope(
+                NO_MORE_SERVICES,
+                http.body(Http.FORM, "serviceName=four&ip=10.0.0.1&port=1").post("/v3/client/ns/instance"));
         assertOver(NO_MORE_SERVICES, "InstanceResponse", client.register("four", "10.0.0.1", 1));
         assertOver(NO_MORE_SERVICES, "InstanceResponse", client.persistent("registerInstance", "four", "10.0.0.1", 1));
         assertOver(NO_MORE_SERVICES, "BatchInstanceResponse", client.batch("four", List.of(instance("10.0.0.1", 1))));
@@ -109,9 +118,9 @@ class RegistrationLimitsTest {
         ok("BatchInstanceResponse", client.batch("two", two));
 
         String form = "groupName=G1&ip=10.0.0.3&port=1&serviceName=one";
-        assertRefused(429, NO_MORE_INSTANCES, http.post("/v1/ns/instance", form));
-        assertEnvelope(NO_MORE_INSTANCES, http.post("/v2/ns/instance", form));
-        assertEnvelope(NO_MORE_INSTANCES, http.post("/v3/client/ns/instance", form));
+        assertRefused(429, NO_MORE_INSTANCES, http.body(Http.FORM, form).post("/v1/ns/instance"));
+        assertEnvelope(NO_MORE_INSTANCES, http.body(Http.FORM, form).post("/v2/ns/instance"));
+        assertEnvelope(NO_MORE_INSTANCES, http.body(Http.FORM, form).post("/v3/client/ns/instance"));
         assertOver(NO_MORE_INSTANCES, "InstanceResponse", client.register("three", "10.0.0.3", 1));
         assertThat(client.query("one").addresses()).containsExactly("10.0.0.1:1", "10.0.0.2:1");
 
@@ -151,16 +160,19 @@ class RegistrationLimitsTest {
         String longest = form + "x".repeat(BODY_BYTES_MAX - form.length());
         String tooLong = "body too large (expected: at most 2048 bytes)";
 
-        assertThat(http.post("/v1/ns/instance", longest).body()).isEqualTo("ok");
-        assertRefused(413, tooLong, http.post("/v1/ns/instance", longest + "x"));
-        HttpResponse<String> second = http.post("/v2/ns/instance", longest + "x");
+        assertThat(http.body(Http.FORM, longest).post("/v1/ns/instance").body()).isEqualTo("ok");
+        assertRefused(413, tooLong, http.body(Http.FORM, longest + "x").post("/v1/ns/instance"));
+        Response second = http.body(Http.FORM, longest + "x").post("/v2/ns/instance");
         assertThat(second.statusCode()).isEqualTo(413);
         assertThat(second.body()).contains("\"code\":20002").contains(tooLong);
-        assertThat(http.post("/v3/client/ns/instance", longest + "x").body())
+        assertThat(http.body(Http.FORM, longest + "x")
+                        .post("/v3/client/ns/instance")
+                        .body())
                 .contains("\"code\":20002")
                 .contains(tooLong);
 
-        http.send("DELETE", "/v1/ns/instance", "serviceName", "one", "ip", "10.0.0.1", "port", 1);
+        http.delete("/v1/ns/instance", "serviceName", "one", "ip", "10.0.0.1", "port", 1)
+                .ok();
     }
 
     @Test
@@ -174,12 +186,12 @@ class RegistrationLimitsTest {
         ok("InstanceResponse", client.register("one", instance("10.0.0.1", 1, "unknown", "x".repeat(7_000))));
     }
 
-    private static void assertRefused(int status, String text, HttpResponse<String> answer) {
+    private static void assertRefused(int status, String text, Response answer) {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         assertThat(answer.body()).isEqualTo(text);
     }
 
-    private static void assertEnvelope(String text, HttpResponse<String> answer) {
+    private static void assertEnvelope(String text, Response answer) {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(429);
         assertThat(answer.body()).isEqualTo("{\"code\":30000,\"message\":\"server error\",\"data\":\"" + text + "\"}");
     }

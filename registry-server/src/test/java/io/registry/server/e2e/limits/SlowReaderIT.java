@@ -4,8 +4,8 @@ import static io.registry.server.testkit.NamingClient.instance;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
@@ -80,7 +80,7 @@ class SlowReaderIT {
                 ok("SubscribeServiceResponse", client.subscribe("large"));
                 deaf.add(client);
             }
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
 
             int version = 0;
             while (!server.log().contains("client does not read and outbound memory is full")) {
@@ -96,7 +96,7 @@ class SlowReaderIT {
             Await.until(
                     "nothing is kept for who has gone",
                     Duration.ofSeconds(30),
-                    () -> http.send("GET", "/actuator/prometheus").contains("registry_grpc_leaving_bytes 0.0"));
+                    () -> http.get("/actuator/prometheus").ok().contains("registry_grpc_leaving_bytes 0.0"));
             ok("InstanceResponse", changing.register("large", small(version + 1)));
             int newest = version + 1;
             other.awaitNotify("large", push -> version(push) == newest);

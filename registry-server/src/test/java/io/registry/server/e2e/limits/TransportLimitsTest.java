@@ -3,8 +3,8 @@ package io.registry.server.e2e.limits;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
@@ -84,11 +84,12 @@ class TransportLimitsTest {
 
     @Test
     void aLongBodyIsTakenWholeWhereTheLimitAllowsIt() {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         String form = "serviceName=long-body&ip=10.0.0.1&port=1&unknown=" + "x".repeat(36 * 1024 * 1024);
 
-        assertThat(http.post("/v1/ns/instance", form).body()).isEqualTo("ok");
-        assertThat(http.post("/v1/ns/instance", form + "x".repeat(4 * 1024 * 1024))
+        assertThat(http.body(Http.FORM, form).post("/v1/ns/instance").body()).isEqualTo("ok");
+        assertThat(http.body(Http.FORM, form + "x".repeat(4 * 1024 * 1024))
+                        .post("/v1/ns/instance")
                         .body())
                 .isEqualTo("body too large (expected: at most 41943040 bytes)");
     }

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Envelope;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
@@ -39,7 +39,7 @@ class UnfinishedMessagesIT {
     private static final long ALL_BYTES_MAX = 64L * MB;
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     private final List<UnendedCalls> transports = new ArrayList<>();
     private NamingClient other;
@@ -47,7 +47,7 @@ class UnfinishedMessagesIT {
     @BeforeAll
     static void start() {
         server = TestServer.forkWithHeap(160);
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -160,7 +160,8 @@ class UnfinishedMessagesIT {
     }
 
     private static long kept() {
-        return http.send("GET", "/actuator/prometheus")
+        return http.get("/actuator/prometheus")
+                .ok()
                 .lines()
                 .filter(line -> line.startsWith("registry_grpc_unfinished_bytes "))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' ') + 1)))

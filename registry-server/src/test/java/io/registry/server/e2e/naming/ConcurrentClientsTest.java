@@ -3,7 +3,6 @@ package io.registry.server.e2e.naming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.sim.engine.Seeds;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
@@ -89,7 +88,7 @@ class ConcurrentClientsTest {
             actors.add(actor);
         }
         for (int i = 0; i < HTTP_CLIENTS; i++) {
-            actors.add(new HttpActor(new AdminHttp(server), i, services, seed * 100 + 50 + i));
+            actors.add(new HttpActor(server.http(), i, services, seed * 100 + 50 + i));
         }
         try {
             actAll(actors, steps);

@@ -2,12 +2,12 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,10 +23,10 @@ class DrainApiTest {
     private static final String PATH = "/v3/admin/ns/drain";
 
     private final String service = Unique.name("drain");
-    private final AdminHttp http;
+    private final Http http;
 
     DrainApiTest(TestServer server) {
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @Test
@@ -34,28 +34,30 @@ class DrainApiTest {
         String ip = "127.24.0.1";
         String client = ip + ":80#true";
         String drain = "{\"id\":\"client:127.24.0.1:80#true\",\"addresses\":[\"127.24.0.1:80\"]}";
-        http.send("POST", "/v1/ns/instance", "serviceName", service, "ip", ip, "port", 80);
+        http.post("/v1/ns/instance", "serviceName", service, "ip", ip, "port", 80)
+                .ok();
 
-        assertThat(http.send("GET", PATH + "/preview", "clientId", client))
+        assertThat(http.get(PATH + "/preview", "clientId", client).ok())
                 .isEqualTo(success(
                         "{\"instances\":1,\"services\":1,\"emptiedCount\":1,\"emptied\":[{\"namespaceId\":\"public\","
                                 + "\"groupName\":\"DEFAULT_GROUP\",\"serviceName\":\"" + service + "\"}]}"));
-        assertThat(http.send("PUT", PATH, "clientId", client)).isEqualTo(success(drain));
+        assertThat(http.put(PATH, "clientId", client).ok()).isEqualTo(success(drain));
         assertThat(instances()).doesNotContain(ip);
-        assertThat(http.send("GET", "/v3/admin/ns/instance", "serviceName", service, "ip", ip, "port", 80))
+        assertThat(http.get("/v3/admin/ns/instance", "serviceName", service, "ip", ip, "port", 80)
+                        .ok())
                 .contains("\"enabled\":false");
-        assertThat(http.send("GET", PATH + "/list", "ip", ip)).contains("\"totalCount\":1", drain);
-        assertThat(http.send("GET", PATH + "/list", "ip", ip + "0")).contains("\"totalCount\":0");
+        assertThat(http.get(PATH + "/list", "ip", ip).ok()).contains("\"totalCount\":1", drain);
+        assertThat(http.get(PATH + "/list", "ip", ip + "0").ok()).contains("\"totalCount\":0");
 
-        assertThat(http.send("DELETE", PATH, "id", "client:" + client)).isEqualTo(success("true"));
+        assertThat(http.delete(PATH, "id", "client:" + client).ok()).isEqualTo(success("true"));
         assertThat(instances()).contains(ip);
-        assertThat(http.send("DELETE", PATH, "clientId", client)).isEqualTo(success("false"));
+        assertThat(http.delete(PATH, "clientId", client).ok()).isEqualTo(success("false"));
         assertAudited(ip, "removed");
     }
 
     @Test
     void theExpiryOfAHostIsAudited() {
-        assertThat(http.send("PUT", PATH, "ip", "127.24.0.2", "expiresAfterSeconds", 1))
+        assertThat(http.put(PATH, "ip", "127.24.0.2", "expiresAfterSeconds", 1).ok())
                 .contains("\"addresses\":[\"127.24.0.2\"],\"expiresAtMillis\":");
 
         assertAudited("127.24.0.2", "expired");
@@ -74,11 +76,11 @@ class DrainApiTest {
         "clientId=nobody, 404, publishes nothing"
     })
     void badInputChangesNothing(String form, int status, String message) {
-        HttpResponse<String> response = http.form("PUT", PATH, form);
+        Response response = http.body(Http.FORM, form).put(PATH);
 
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.body()).contains(message);
-        assertThat(http.send("GET", PATH + "/list")).doesNotContain("127.24.0.3", "nobody");
+        assertThat(http.get(PATH + "/list").ok()).doesNotContain("127.24.0.3", "nobody");
     }
 
     private void assertAudited(String ip, String cause) {
@@ -86,8 +88,8 @@ class DrainApiTest {
         Await.until(
                 "the end is audited",
                 Duration.ofSeconds(20),
-                () -> http.send("GET", audit, "ip", ip, "port", 80).contains("drain-ended"));
-        assertThat(http.send("GET", audit, "ip", ip))
+                () -> http.get(audit, "ip", ip, "port", 80).ok().contains("drain-ended"));
+        assertThat(http.get(audit, "ip", ip).ok())
                 .containsOnlyOnce("\"kind\":\"drained\"")
                 .containsOnlyOnce("\"kind\":\"drain-ended\"")
                 .contains("\"cause\":\"" + cause + "\"")
@@ -95,7 +97,7 @@ class DrainApiTest {
     }
 
     private String instances() {
-        return http.send("GET", "/v1/ns/instance/list", "serviceName", service);
+        return http.get("/v1/ns/instance/list", "serviceName", service).ok();
     }
 
     private static String success(String data) {

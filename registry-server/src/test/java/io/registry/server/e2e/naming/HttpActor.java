@@ -1,6 +1,6 @@
 package io.registry.server.e2e.naming;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,13 +16,13 @@ final class HttpActor implements Actor {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String METADATA = JSON.writeValueAsString(Host.metadata());
 
-    private final AdminHttp http;
+    private final Http http;
     private final int number;
     private final List<String> services;
     private final Random random;
     private final Map<String, Map<Integer, Host>> published = new TreeMap<>();
 
-    HttpActor(AdminHttp http, int number, List<String> services, long seed) {
+    HttpActor(Http http, int number, List<String> services, long seed) {
         this.http = http;
         this.number = number;
         this.services = services;
@@ -37,10 +37,11 @@ final class HttpActor implements Actor {
         int dice = random.nextInt(100);
         if (dice < 40) {
             Host host = new Host(ip(), port, cluster(port), 1 + random.nextInt(9), random.nextInt(10) > 0);
-            http.send("POST", "/v1/ns/instance", parameters(service, host));
+            http.post("/v1/ns/instance", parameters(service, host)).ok();
             own.put(port, host);
         } else if (dice < 55) {
-            http.send("DELETE", "/v1/ns/instance", parameters(service, new Host(ip(), port, cluster(port), 1, true)));
+            http.delete("/v1/ns/instance", parameters(service, new Host(ip(), port, cluster(port), 1, true)))
+                    .ok();
             own.remove(port);
         } else if (dice < 80) {
             own.values().forEach(host -> beat(service, host));
@@ -63,17 +64,17 @@ final class HttpActor implements Actor {
     }
 
     private void beat(String service, Host host) {
-        String answer = http.send(
-                "PUT",
-                "/v1/ns/instance/beat",
-                "serviceName",
-                NamingClient.GROUP + "@@" + service,
-                "ip",
-                host.ip(),
-                "port",
-                host.port(),
-                "clusterName",
-                host.cluster());
+        String answer = http.put(
+                        "/v1/ns/instance/beat",
+                        "serviceName",
+                        NamingClient.GROUP + "@@" + service,
+                        "ip",
+                        host.ip(),
+                        "port",
+                        host.port(),
+                        "clusterName",
+                        host.cluster())
+                .ok();
         int code = JSON.readTree(answer).path("code").asInt(-1);
         if (code != 10_200) {
             throw new AssertionError(this + " beats for " + host + " of " + service + " and is told " + answer);
@@ -81,7 +82,8 @@ final class HttpActor implements Actor {
     }
 
     private void seeOwn(String service, Map<Integer, Host> own) {
-        String answer = http.send("GET", "/v1/ns/instance/list", "serviceName", NamingClient.GROUP + "@@" + service);
+        String answer = http.get("/v1/ns/instance/list", "serviceName", NamingClient.GROUP + "@@" + service)
+                .ok();
         List<JsonNode> hosts = new ArrayList<>();
         JSON.readTree(answer).required("hosts").forEach(host -> {
             if (host.required("ip").asString().equals(ip())) {

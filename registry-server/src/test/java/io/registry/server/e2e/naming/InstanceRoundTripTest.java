@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.sim.engine.Seeds;
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.RandomText;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.math.BigDecimal;
-import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -112,7 +112,7 @@ class InstanceRoundTripTest {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final TestServer server = TestServer.start("--registry.health-check.networks=127.0.0.0/8");
-    private final AdminHttp http = new AdminHttp(server);
+    private final Http http = server.http();
 
     @AfterAll
     void stop() {
@@ -147,8 +147,7 @@ class InstanceRoundTripTest {
         for (String path : List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/admin/ns/instance")) {
             for (String name : List.of(
                     "namespaceId", "groupName", "clusterName", "cluster", "port", "weight", "enabled", "metadata")) {
-                HttpResponse<String> answer =
-                        http.exchange("POST", path, name, " \0", "serviceName", service, "ip", "127.3.0.1", "port", 1);
+                Response answer = http.post(path, name, " \0", "serviceName", service, "ip", "127.3.0.1", "port", 1);
 
                 assertThat(answer.statusCode()).as("%s %s", path, name).isEqualTo(400);
                 assertThat(answer.body())
@@ -157,7 +156,7 @@ class InstanceRoundTripTest {
                                 name.startsWith("cluster") ? "'cluster' is illegal" : name.replaceAll("Name$|Id$", ""));
             }
         }
-        assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", service))
+        assertThat(http.get("/v1/ns/instance/list", "serviceName", service).ok())
                 .doesNotContain("127.3.0.1");
     }
 
@@ -173,8 +172,7 @@ class InstanceRoundTripTest {
             String expression = "CONSUMER.label." + RandomText.any(random);
             boolean text = Stream.of(metadata.toString(), expression).allMatch(Names::isText);
 
-            HttpResponse<String> answer = http.exchange(
-                    "POST",
+            Response answer = http.post(
                     path,
                     "serviceName",
                     service,
@@ -186,7 +184,7 @@ class InstanceRoundTripTest {
             String what = path + " " + Protocols.ascii(metadata + " " + expression) + ": " + answer.body();
             assertThat(answer.statusCode()).as(what).isEqualTo(text ? 200 : 400);
             for (String other : paths) {
-                HttpResponse<String> shown = http.exchange("GET", other, "serviceName", service);
+                Response shown = http.get(other, "serviceName", service);
                 assertThat(shown.statusCode() == 200)
                         .as("%s in %s", what, other)
                         .isEqualTo(text);
@@ -241,17 +239,8 @@ class InstanceRoundTripTest {
             NamingClient subscriber = observer.group(own.group());
             subscriber.subscribe(own.name());
             // One that is healthy and enabled: where none were, all would be shown as healthy.
-            http.send(
-                    "POST",
-                    "/v1/ns/instance",
-                    "serviceName",
-                    own.name(),
-                    "ip",
-                    ANCHOR,
-                    "port",
-                    9,
-                    "ephemeral",
-                    !persistent);
+            http.post("/v1/ns/instance", "serviceName", own.name(), "ip", ANCHOR, "port", 9, "ephemeral", !persistent)
+                    .ok();
             expected.put(
                     own,
                     new TreeMap<>(
@@ -421,8 +410,7 @@ class InstanceRoundTripTest {
                     "/v3/client/ns/instance/list",
                     "/v3/admin/ns/instance/list",
                     "/v3/console/ns/instance/list")) {
-                HttpResponse<String> answer = http.exchange(
-                        "GET",
+                Response answer = http.get(
                         path,
                         "namespaceId",
                         key.namespace(),
@@ -444,15 +432,9 @@ class InstanceRoundTripTest {
 
         private Set<String> services() {
             Set<String> names = new TreeSet<>();
-            JSON.readTree(http.send(
-                            "GET",
-                            "/v1/ns/catalog/services",
-                            "pageNo",
-                            1,
-                            "pageSize",
-                            500,
-                            "serviceNameParam",
-                            own.name()))
+            http.get("/v1/ns/catalog/services", "pageNo", 1, "pageSize", 500, "serviceNameParam", own.name())
+                    .expect(200)
+                    .json()
                     .required("serviceList")
                     .forEach(service -> names.add(service.required("groupName").asString() + "@@"
                             + service.required("name").asString()));
@@ -483,19 +465,19 @@ class InstanceRoundTripTest {
         }
 
         private void remove(ServiceKey key, Shown host) {
-            http.send(
-                    "DELETE",
-                    "/v1/ns/instance",
-                    "namespaceId",
-                    key.namespace(),
-                    "groupName",
-                    key.group(),
-                    "serviceName",
-                    key.name(),
-                    "ip",
-                    host.ip(),
-                    "port",
-                    host.port());
+            http.delete(
+                            "/v1/ns/instance",
+                            "namespaceId",
+                            key.namespace(),
+                            "groupName",
+                            key.group(),
+                            "serviceName",
+                            key.name(),
+                            "ip",
+                            host.ip(),
+                            "port",
+                            host.port())
+                    .ok();
         }
     }
 

@@ -3,8 +3,8 @@ package io.registry.server.e2e.naming;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
@@ -25,12 +25,12 @@ class MassDisconnectTest {
     private static final int MANY = 12;
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
         server = TestServer.start("--registry.loss-guard.hold=3s");
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -71,13 +71,13 @@ class MassDisconnectTest {
         publish("let-go").forEach(SdkConnection::close);
         Await.until("the loss is held", SOON, () -> holds("let-go").contains("\"held\":" + MANY));
         // The other test may hold as many at the same time.
-        assertThat(http.send("GET", "/actuator/prometheus").lines())
+        assertThat(http.get("/actuator/prometheus").ok().lines())
                 .anyMatch(line -> line.matches("registry_loss_guard_held (12|24)\\.0"))
                 .anyMatch(line -> line.matches("registry_loss_guard_services [12]\\.0"))
                 .anyMatch(line -> line.matches("registry_loss_guard_holds_total\\{cause=\"disconnected\"} [12]\\.0"));
 
-        String gone =
-                http.send("DELETE", "/v3/admin/ns/hold", "serviceName", "let-go", "groupName", NamingClient.GROUP);
+        String gone = http.delete("/v3/admin/ns/hold", "serviceName", "let-go", "groupName", NamingClient.GROUP)
+                .ok();
 
         assertThat(gone).contains("\"data\":" + MANY);
         try (NamingClient consumer = NamingClient.on(server.port())) {
@@ -112,6 +112,7 @@ class MassDisconnectTest {
     }
 
     private static String holds(String service) {
-        return http.send("GET", "/v3/admin/ns/hold/list", "serviceName", service, "groupName", NamingClient.GROUP);
+        return http.get("/v3/admin/ns/hold/list", "serviceName", service, "groupName", NamingClient.GROUP)
+                .ok();
     }
 }

@@ -2,7 +2,7 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -24,13 +24,13 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("node")
 class NameValidationTest {
 
-    private final AdminHttp http;
+    private final Http http;
     private final NamingClient client;
     private final NamingClient observer;
     private final Protocols protocols;
 
     NameValidationTest(TestServer server) {
-        http = new AdminHttp(server);
+        http = server.http();
         client = NamingClient.on(server.port());
         observer = NamingClient.on(server.port());
         protocols = new Protocols(server, new Random(1));
@@ -63,7 +63,8 @@ class NameValidationTest {
             }
 
             assertThat(observer.query(service).hosts()).isEmpty();
-            assertThat(http.send("DELETE", "/v1/ns/instance", "serviceName", grouped(service), "ip", ip, "port", 80))
+            assertThat(http.delete("/v1/ns/instance", "serviceName", grouped(service), "ip", ip, "port", 80)
+                            .ok())
                     .isEqualTo("ok");
             assertThat(client.deregister(service, ip, 80).resultCode()).isEqualTo(200);
         }
@@ -108,7 +109,7 @@ class NameValidationTest {
                 .forEach((name, protocol) -> assertThat(protocol.register(registration("\u2003", "10.0.0.2")))
                         .as(name)
                         .isNotNull());
-        assertThat(http.exchange("POST", "/v1/ns/instance", "serviceName", "\u2003", "ip", "10.0.0.2", "port", 80)
+        assertThat(http.post("/v1/ns/instance", "serviceName", "\u2003", "ip", "10.0.0.2", "port", 80)
                         .body())
                 .isEqualTo("Param 'serviceName' is required.");
     }
@@ -118,9 +119,10 @@ class NameValidationTest {
         String service = Unique.name("a##b");
         client.register(service, "10.0.0.1", 80);
 
-        assertThat(http.send("GET", "/v1/ns/instance/statuses", "key", grouped(service)))
+        assertThat(http.get("/v1/ns/instance/statuses", "key", grouped(service)).ok())
                 .contains("10.0.0.1:80_true");
-        assertThat(http.send("GET", "/v1/ns/instance/statuses", "key", "public##" + grouped(service)))
+        assertThat(http.get("/v1/ns/instance/statuses", "key", "public##" + grouped(service))
+                        .ok())
                 .contains("10.0.0.1:80_true");
     }
 

@@ -2,10 +2,10 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +20,7 @@ class OverrideIT {
     private static final String DONE = "{\"code\":0,\"message\":\"success\",\"data\":\"ok\"}";
 
     private static TestServer server;
-    private static AdminHttp http;
+    private static Http http;
 
     @BeforeAll
     static void start() {
@@ -28,7 +28,7 @@ class OverrideIT {
                 "--registry.override.incarnation-gap=3s",
                 "--registry.distro.owner-lease=1s",
                 "--registry.distro.snapshot-interval=1s");
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @AfterAll
@@ -107,8 +107,7 @@ class OverrideIT {
                 1,
                 "weight",
                 0.5);
-        assertThat(http.send("GET", PATH + "/list", "namespaceId", "overrides")
-                        .replaceAll("Millis\":\\d+", "Millis\":0"))
+        assertThat(http.get(PATH + "/list", "namespaceId", "overrides").ok().replaceAll("Millis\":\\d+", "Millis\":0"))
                 .isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":{\"totalCount\":1,\"pageNumber\":1,"
                         + "\"pagesAvailable\":1,\"pageItems\":[{\"namespaceId\":\"overrides\","
                         + "\"groupName\":\"DEFAULT_GROUP\",\"serviceName\":\"later\",\"scope\":\"address\","
@@ -117,10 +116,10 @@ class OverrideIT {
         Object[] which = {
             "serviceName", "later", "namespaceId", "overrides", "scope", "address", "ip", "10.0.0.1", "port", 1
         };
-        assertThat(http.send("DELETE", PATH, which)).contains("\"data\":true");
-        assertThat(http.send("DELETE", PATH, which)).contains("\"data\":false");
+        assertThat(http.delete(PATH, which).ok()).contains("\"data\":true");
+        assertThat(http.delete(PATH, which).ok()).contains("\"data\":false");
 
-        assertThat(http.send("GET", PATH + "/list", "namespaceId", "overrides")).contains("\"totalCount\":0");
+        assertThat(http.get(PATH + "/list", "namespaceId", "overrides").ok()).contains("\"totalCount\":0");
     }
 
     @ParameterizedTest
@@ -143,7 +142,7 @@ class OverrideIT {
             scope=incarnation&ip=10.9.9.9&port=1&weight=1         | 404 | instance 10.9.9.9:1:DEFAULT of DEFAULT_GROUP@@bad is not there (expected: one that is, or scope=address)
             """)
     void invalidOverrideIsRejectedWithValueAndRule(String parameters, int status, String text) {
-        HttpResponse<String> answer = http.exchange("PUT", PATH + "?serviceName=bad&" + parameters);
+        Response answer = http.put(PATH + "?serviceName=bad&" + parameters);
 
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
         assertThat(answer.body()).contains(text);
@@ -151,23 +150,25 @@ class OverrideIT {
     }
 
     private static void register(String service, boolean ephemeral) {
-        http.send(
-                "POST", "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1, "ephemeral", ephemeral);
+        http.post("/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1, "ephemeral", ephemeral)
+                .ok();
     }
 
     private static void update(String service, double weight) {
-        http.send("PUT", "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1, "weight", weight);
+        http.put("/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1, "weight", weight)
+                .ok();
     }
 
     private static void set(Object... parameters) {
-        assertThat(http.send("PUT", PATH, parameters)).isEqualTo(DONE);
+        assertThat(http.put(PATH, parameters).ok()).isEqualTo(DONE);
     }
 
     private static String list(String service) {
-        return http.send("GET", PATH + "/list", "serviceName", service);
+        return http.get(PATH + "/list", "serviceName", service).ok();
     }
 
     private static String instance(String service) {
-        return http.send("GET", "/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1);
+        return http.get("/v1/ns/instance", "serviceName", service, "ip", "10.0.0.1", "port", 1)
+                .ok();
     }
 }

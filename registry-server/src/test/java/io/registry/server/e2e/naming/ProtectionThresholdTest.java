@@ -3,7 +3,7 @@ package io.registry.server.e2e.naming;
 import static io.registry.server.testkit.NamingClient.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SharedServer;
@@ -25,11 +25,11 @@ class ProtectionThresholdTest {
 
     private final String service = Unique.name("svc");
     private final NamingClient client;
-    private final AdminHttp http;
+    private final Http http;
 
     ProtectionThresholdTest(TestServer server) {
         client = NamingClient.on(server.port());
-        http = new AdminHttp(server);
+        http = server.http();
     }
 
     @BeforeEach
@@ -82,19 +82,19 @@ class ProtectionThresholdTest {
     private void withThreshold(String threshold) {
         String group = "G1";
         // The service is there already, made by its first registration: an update gives it metadata.
-        http.send(
-                "PUT",
-                "/v2/ns/service",
-                "namespaceId",
-                "public",
-                "groupName",
-                group,
-                "serviceName",
-                service,
-                "protectThreshold",
-                threshold,
-                "ephemeral",
-                true);
+        http.put(
+                        "/v2/ns/service",
+                        "namespaceId",
+                        "public",
+                        "groupName",
+                        group,
+                        "serviceName",
+                        service,
+                        "protectThreshold",
+                        threshold,
+                        "ephemeral",
+                        true)
+                .ok();
     }
 
     private static Map<String, Object> unhealthy(String ip) {

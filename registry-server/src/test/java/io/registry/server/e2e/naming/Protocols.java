@@ -2,13 +2,11 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
-import java.net.URLEncoder;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +31,7 @@ final class Protocols implements AutoCloseable {
     private static final Pattern LITERAL =
             Pattern.compile("true|false|-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
-    private final AdminHttp http;
+    private final Http http;
     private final Random random;
     private final List<NamingClient> clients = new ArrayList<>();
     private final Map<String, Protocol> ephemeral = new LinkedHashMap<>();
@@ -47,7 +45,7 @@ final class Protocols implements AutoCloseable {
     }
 
     Protocols(TestServer server, Random random) {
-        this.http = new AdminHttp(server);
+        this.http = server.http();
         this.random = random;
         for (String path :
                 List.of("/v1/ns/instance", "/v2/ns/instance", "/v3/client/ns/instance", "/v3/admin/ns/instance")) {
@@ -103,7 +101,7 @@ final class Protocols implements AutoCloseable {
      * Writes each parameter into the address or into the body, at times another value behind it: the first one counts, and
      * the address before the body.
      */
-    private HttpResponse<String> form(String method, String path, Map<String, String> written) {
+    private Response form(String method, String path, Map<String, String> written) {
         StringJoiner query = new StringJoiner("&");
         StringJoiner body = new StringJoiner("&");
         grouped(written).forEach((name, value) -> {
@@ -112,7 +110,7 @@ final class Protocols implements AutoCloseable {
                 body.add(name + "=other");
             }
         });
-        return http.form(method, path + "?" + query, body.toString());
+        return http.body(Http.FORM, body.toString()).exchange(method, path + "?" + query);
     }
 
     /** Puts the group before the name: at times, and wherever the name would be taken for both. */
@@ -170,7 +168,7 @@ final class Protocols implements AutoCloseable {
         return answer.resultCode() == 200 ? null : answer.text("message");
     }
 
-    private static @Nullable String refusal(HttpResponse<String> answer) {
+    private static @Nullable String refusal(Response answer) {
         assertThat(answer.statusCode()).as(answer.body()).isIn(200, 400);
         if (answer.statusCode() == 200) {
             return null;
@@ -193,7 +191,7 @@ final class Protocols implements AutoCloseable {
                 .forEach(c -> text.append(
                         c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE
                                 ? String.format("%%ED%%%02X%%%02X", 0x80 | c >> 6 & 0x3f, 0x80 | c & 0x3f)
-                                : URLEncoder.encode(Character.toString(c), StandardCharsets.UTF_8)));
+                                : Http.encode(Character.toString(c))));
         return text.toString();
     }
 }

@@ -2,7 +2,8 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -11,9 +12,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
-import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -34,25 +32,22 @@ class RequestCompatibilityTest {
     private static final String AT = "&ip=127.0.0.9&port=80";
 
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
     private final String service = Unique.name("people");
 
     RequestCompatibilityTest(TestServer server) {
         this.server = server;
-        this.http = new AdminHttp(server);
+        this.http = server.http();
     }
 
-    private HttpResponse<String> call(String methodAndPath) {
+    private Response call(String methodAndPath) {
         String line = methodAndPath.replace("{s}", service);
         int blank = line.indexOf(' ');
-        return http.anonymous(HttpRequest.newBuilder(server.url(line.substring(blank + 1)))
-                .method(line.substring(0, blank), HttpRequest.BodyPublishers.noBody()));
+        return server.http().anonymous().exchange(line.substring(0, blank), line.substring(blank + 1));
     }
 
     private String done(String methodAndPath) {
-        HttpResponse<String> answer = call(methodAndPath);
-        assertThat(answer.statusCode()).as(methodAndPath + ": " + answer.body()).isEqualTo(200);
-        return answer.body();
+        return call(methodAndPath).ok();
     }
 
     private String list() {
@@ -91,7 +86,7 @@ class RequestCompatibilityTest {
             String other = kind.endsWith("false") ? "&ephemeral=true" : "&ephemeral=false";
             assertThat(call("DELETE " + path + "?" + named + AT + other))
                     .satisfies(refused -> assertThat(refused.statusCode()).isEqualTo(400))
-                    .extracting(HttpResponse::body)
+                    .extracting(Response::body)
                     .asString()
                     .contains("ephemeral", "(expected: ");
 
@@ -105,8 +100,8 @@ class RequestCompatibilityTest {
     @ValueSource(booleans = {true, false})
     void hyperfRegistersWithoutALogin(boolean ephemeral) {
         String named = "?serviceName={s}&groupName=api&namespaceId=";
-        String metadata = "&metadata=" + encoded("{\"protocol\":\"jsonrpc-http\"}");
-        HttpResponse<String> absent = call("GET /v1/ns/service" + named);
+        String metadata = "&metadata=" + Http.encode("{\"protocol\":\"jsonrpc-http\"}");
+        Response absent = call("GET /v1/ns/service" + named);
         assertThat(absent.statusCode()).isIn(400, 404, 500);
         assertThat(absent.body().indexOf("not found")).isPositive();
         if (!ephemeral) {
@@ -132,10 +127,11 @@ class RequestCompatibilityTest {
         assertThat(asController("GET", "/v1/ns/service", named)).contains("service not found");
 
         assertThat(asController("POST", "/v1/ns/service", named)).isEqualTo("ok");
-        String cluster = "checkPort=80&clusterName=DEFAULT&healthChecker=" + encoded("{\"type\":\"NONE\"}")
+        String cluster = "checkPort=80&clusterName=DEFAULT&healthChecker=" + Http.encode("{\"type\":\"NONE\"}")
                 + "&namespaceId=&serviceName=" + service + "&useInstancePort4Check=true";
         assertThat(asController("PUT", "/v1/ns/cluster", cluster)).isEqualTo("ok");
-        done("POST /v1/ns/instance?" + named + AT + "&ephemeral=false&metadata=" + encoded("pad=" + "x".repeat(1_000)));
+        done("POST /v1/ns/instance?" + named + AT + "&ephemeral=false&metadata="
+                + Http.encode("pad=" + "x".repeat(1_000)));
 
         assertThat(asController("GET", "/v1/ns/service", named)).contains("\"healthChecker\":{\"type\":\"NONE\"}");
         assertThat(asController("GET", "/v1/ns/instance/list", named + "&healthyOnly=false"))
@@ -145,11 +141,12 @@ class RequestCompatibilityTest {
 
     /** nacos-controller sends empty credentials, repeats the query in the body of a write, and cannot inflate. */
     private String asController(String method, String path, String query) {
-        return http.anonymous(HttpRequest.newBuilder(server.url(path + "?" + query))
-                        .headers("userName", "", "password", "", "Accept", "application/json")
-                        .headers("Accept-Encoding", "gzip, deflate, br", "User-Agent", "Go-http-client/1.1")
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : query)))
+        return server.http()
+                .anonymous()
+                .headers("userName", "", "password", "", "Accept", "application/json")
+                .headers("Accept-Encoding", "gzip, deflate, br", "User-Agent", "Go-http-client/1.1")
+                .body(Http.FORM, method.equals("GET") ? "" : query)
+                .exchange(method, path + "?" + query)
                 .body();
     }
 
@@ -222,7 +219,7 @@ class RequestCompatibilityTest {
     void aRefusalNamesItsSubjectAndReason(String request, int status, String why) {
         done("POST /v1/ns/instance?serviceName=known" + AT);
 
-        HttpResponse<String> answer = call(request);
+        Response answer = call(request);
 
         assertThat(answer.body()).contains(why);
         assertThat(answer.statusCode()).isEqualTo(status);
@@ -232,9 +229,10 @@ class RequestCompatibilityTest {
     @ParameterizedTest
     @ValueSource(strings = {"application/json", "multipart/form-data", "text/plain"})
     void aBodyThatIsNoFormIsNamedAsTheReason(String type) {
-        HttpResponse<String> answer = http.anonymous(HttpRequest.newBuilder(server.url("/v1/ns/instance"))
-                .header("Content-Type", type)
-                .POST(HttpRequest.BodyPublishers.ofString("{\"serviceName\":\"x\",\"ip\":\"127.0.0.9\",\"port\":80}")));
+        Response answer = server.http()
+                .anonymous()
+                .body(type, "{\"serviceName\":\"x\",\"ip\":\"127.0.0.9\",\"port\":80}")
+                .post("/v1/ns/instance");
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body())
@@ -297,19 +295,19 @@ class RequestCompatibilityTest {
     @Test
     void aThresholdBelowZeroShowsTheDeadAsDead() {
         done("POST /v1/ns/service?serviceName={s}&protectThreshold=-1");
-        http.send(
-                "PUT",
-                "/v3/admin/ns/cluster",
-                "serviceName",
-                service,
-                "clusterName",
-                "DEFAULT",
-                "checkPort",
-                80,
-                "useInstancePort4Check",
-                true,
-                "healthChecker",
-                "{\"type\":\"NONE\"}");
+        http.put(
+                        "/v3/admin/ns/cluster",
+                        "serviceName",
+                        service,
+                        "clusterName",
+                        "DEFAULT",
+                        "checkPort",
+                        80,
+                        "useInstancePort4Check",
+                        true,
+                        "healthChecker",
+                        "{\"type\":\"NONE\"}")
+                .ok();
         done("POST /v1/ns/instance?serviceName={s}" + AT + "&ephemeral=false");
         done("PUT /v1/ns/health/instance?serviceName={s}" + AT + "&healthy=false");
         assertThat(list()).contains("\"healthy\":false");
@@ -327,10 +325,10 @@ class RequestCompatibilityTest {
         assertThat(done("GET /v1/ns/operator/metrics?onlyStatus=0")).contains("serviceCount");
         assertThat(done("GET /v1/console/namespaces?checkNamespaceIdExist=1&customNamespaceId=absent"))
                 .isEqualTo("false");
-        assertThat(http.exchange("PUT", "/v1/ns/operator/switches", "entry", "unknown", "value", 1, "debug", "ja")
+        assertThat(http.put("/v1/ns/operator/switches", "entry", "unknown", "value", 1, "debug", "ja")
                         .body())
                 .isEqualTo("Parameter 'debug': ja (expected: true or false)");
-        assertThat(http.exchange("POST", "/v3/auth/key", "keep", "ja").body())
+        assertThat(http.post("/v3/auth/key", "keep", "ja").body())
                 .contains("Parameter 'keep': ja (expected: true or false)");
     }
 
@@ -352,10 +350,9 @@ class RequestCompatibilityTest {
         String instances =
                 Collections.nCopies(1_001, "{\"ip\":\"127.0.0.9\",\"port\":80}").toString();
 
-        HttpResponse<String> answer = http.form(
-                "PUT",
-                "/v1/ns/instance/metadata/batch",
-                "serviceName=" + service + "&metadata=zone=a&instances=" + encoded(instances));
+        Response answer = http.body(
+                        Http.FORM, "serviceName=" + service + "&metadata=zone=a&instances=" + Http.encode(instances))
+                .put("/v1/ns/instance/metadata/batch");
 
         assertThat(answer.body()).isEqualTo("Parameter 'instances': 1001 entries (expected: at most 1000 in one call)");
         assertThat(list()).contains("\"metadata\":{}");
@@ -366,7 +363,7 @@ class RequestCompatibilityTest {
     void metadataHaveTheSameLimitOnEveryPath(int length, boolean accepted) {
         String value = "m".repeat(length - "methods".length());
         String json = "{\"methods\":\"" + value + "\"}";
-        String metadata = "&metadata=" + encoded(json);
+        String metadata = "&metadata=" + Http.encode(json);
         done("POST /v1/ns/instance?serviceName={s}" + AT);
 
         for (String request : List.of(
@@ -374,7 +371,7 @@ class RequestCompatibilityTest {
                 "POST /v2/ns/instance?serviceName={s}-registered" + AT + metadata,
                 "POST /v1/ns/service?serviceName={s}-created" + metadata,
                 "PUT /v1/ns/instance/beat?serviceName={s}-beat" + AT + "&beat="
-                        + encoded("{\"metadata\":" + json + "}"))) {
+                        + Http.encode("{\"metadata\":" + json + "}"))) {
             if (accepted) {
                 done(request);
             } else {
@@ -442,19 +439,18 @@ class RequestCompatibilityTest {
     @ParameterizedTest
     @ValueSource(strings = {"{\"a\":{\"b\":\"c\"}}", "{\"a\":[1,2]}", "{\"z\":1,\"a\":[]}"})
     void nestedMetadataAreRejectedWithTheirKey(String json) {
-        assertThat(call("POST /v2/ns/instance?serviceName={s}" + AT + "&metadata=" + encoded(json))
+        assertThat(call("POST /v2/ns/instance?serviceName={s}" + AT + "&metadata=" + Http.encode(json))
                         .body())
                 .contains("a text as the value of a;", "in quotes");
     }
 
     @Test
     void theLoaderAnswersOnItsV2Paths() {
-        assertThat(http.send("GET", "/v2/core/loader/current")).startsWith("{").doesNotContain("\"code\"");
-        assertThat(http.send("GET", "/v2/core/loader/reloadCurrent", "count", 100_000))
+        assertThat(http.get("/v2/core/loader/current").ok()).startsWith("{").doesNotContain("\"code\"");
+        assertThat(http.get("/v2/core/loader/reloadCurrent", "count", 100_000).ok())
                 .isEqualTo("success");
-        assertThat(http.send("GET", "/v2/core/loader/smartReloadCluster")).isEqualTo("ignore");
-        assertThat(http.exchange("GET", "/v2/core/loader/reloadClient", "connectionId", "x")
-                        .body())
+        assertThat(http.get("/v2/core/loader/smartReloadCluster").ok()).isEqualTo("ignore");
+        assertThat(http.get("/v2/core/loader/reloadClient", "connectionId", "x").body())
                 .contains("connectionId: x (expected: ");
     }
 
@@ -462,27 +458,25 @@ class RequestCompatibilityTest {
     void theV2LoaderMigratesOneClientOrAll() {
         try (TestServer own = TestServer.start();
                 NamingClient first = NamingClient.on(own.port())) {
-            AdminHttp admin = new AdminHttp(own);
+            Http admin = own.http();
             String id = new JsonMapper()
-                    .readTree(admin.send("GET", "/v2/core/loader/current"))
+                    .readTree(admin.get("/v2/core/loader/current").ok())
                     .propertyNames()
                     .iterator()
                     .next();
 
-            assertThat(admin.send("GET", "/v2/core/loader/reloadClient", "connectionId", id))
+            assertThat(admin.get("/v2/core/loader/reloadClient", "connectionId", id)
+                            .ok())
                     .isEqualTo("success");
             first.connection().awaitPush("ConnectResetRequest");
 
             try (NamingClient second = NamingClient.on(own.port())) {
-                assertThat(admin.send("GET", "/v2/core/loader/reloadCurrent", "count", 0))
+                assertThat(admin.get("/v2/core/loader/reloadCurrent", "count", 0)
+                                .ok())
                         .isEqualTo("success");
                 second.connection().awaitPush("ConnectResetRequest");
             }
         }
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private String status(String line) throws IOException {

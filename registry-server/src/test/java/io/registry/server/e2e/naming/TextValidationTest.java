@@ -2,12 +2,12 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("node")
 class TextValidationTest {
     private final TestServer server;
-    private final AdminHttp http;
+    private final Http http;
 
     TextValidationTest(TestServer server) {
         this.server = server;
-        this.http = new AdminHttp(server);
+        this.http = server.http();
     }
 
     @ParameterizedTest
@@ -33,13 +33,16 @@ class TextValidationTest {
         String service = Unique.name("svc");
         String form = "serviceName=" + service + "&ip=127.0.0.9&port=1&clusterName=" + more + "&cluster=";
 
-        HttpResponse<String> answer = http.form(method, path, form + "a".repeat(2_000_000));
+        Response answer = http.body(Http.FORM, form + "a".repeat(2_000_000)).exchange(method, path);
 
         assertThat(answer.statusCode()).isEqualTo(400);
         assertThat(answer.body()).contains("Param 'cluster' is illegal, the param length should not exceed 64.");
-        assertThat(http.send("GET", "/v1/ns/instance/list", "serviceName", service))
+        assertThat(http.get("/v1/ns/instance/list", "serviceName", service).ok())
                 .contains("\"hosts\":[]");
-        assertThat(http.form(method, path, form + "a".repeat(64)).statusCode()).isEqualTo(200);
+        assertThat(http.body(Http.FORM, form + "a".repeat(64))
+                        .exchange(method, path)
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -47,8 +50,8 @@ class TextValidationTest {
     void encryptedDataKeyMustFitInAHeader(String key) {
         String group = Unique.name("G");
         try (ConfigClient client = ConfigClient.on(server, group)) {
-            HttpResponse<String> answer = http.exchange(
-                    "POST", "/v1/cs/configs", "dataId", "a", "group", group, "content", "x", "encryptedDataKey", key);
+            Response answer =
+                    http.post("/v1/cs/configs", "dataId", "a", "group", group, "content", "x", "encryptedDataKey", key);
 
             assertThat(answer.statusCode()).isEqualTo(400);
             assertThat(answer.body()).contains("encryptedDataKey", "printable ASCII");

@@ -2,7 +2,7 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SmallDisk;
 import io.registry.server.testkit.TestServer;
@@ -23,7 +23,7 @@ class DataDirectoryIT {
     private static final String SERVICE = "kept";
 
     private final TestServer server = TestServer.prepare(Ports.free(), 512, "");
-    private final AdminHttp http = new AdminHttp(server);
+    private final Http http = server.http();
 
     @AfterEach
     void end() {
@@ -111,7 +111,7 @@ class DataDirectoryIT {
             register(2);
             Path ballast = disk.fill();
 
-            var refused = http.exchange("POST", "/v1/ns/instance", instance(9));
+            var refused = http.post("/v1/ns/instance", instance(9));
             assertThat(refused.statusCode()).isEqualTo(500);
             assertThat(refused.body())
                     .startsWith("errCode: 500, errMsg: the disk of ")
@@ -130,7 +130,7 @@ class DataDirectoryIT {
 
     private void register(int count) {
         for (int i = 0; i < count; i++) {
-            http.send("POST", "/v1/ns/instance", instance(i));
+            http.post("/v1/ns/instance", instance(i)).ok();
         }
     }
 
@@ -139,7 +139,7 @@ class DataDirectoryIT {
     }
 
     private int shown() {
-        String list = http.send("GET", "/v1/ns/instance/list", "serviceName", SERVICE);
+        String list = http.get("/v1/ns/instance/list", "serviceName", SERVICE).ok();
         return list.split("\"instanceId\"", -1).length - 1;
     }
 

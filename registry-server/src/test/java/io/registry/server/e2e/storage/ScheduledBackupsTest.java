@@ -14,8 +14,8 @@ import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSchedule;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.storage.ScheduledBackups;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,18 +54,17 @@ class ScheduledBackupsTest {
                 "--registry.backup.directory=" + backups,
                 "--registry.backup.interval=1s",
                 "--registry.backup.keep=2")) {
-            AdminHttp http = new AdminHttp(server);
-            http.send("POST", "/v1/cs/configs?dataId=d&group=g&content=text");
-            Await.until("a problem", SOON, () -> http.send("GET", PROBLEMS).contains("the last attempt failed"));
-            assertThat(http.send("GET", "/actuator/prometheus"))
-                    .contains("registry_backup_latest_timestamp_seconds 0.0");
+            Http http = server.http();
+            http.post("/v1/cs/configs?dataId=d&group=g&content=text").ok();
+            Await.until("a problem", SOON, () -> http.get(PROBLEMS).ok().contains("the last attempt failed"));
+            assertThat(http.get("/actuator/prometheus").ok()).contains("registry_backup_latest_timestamp_seconds 0.0");
 
             Files.delete(backups);
             Files.createDirectories(backups);
             Path foreign = Files.writeString(backups.resolve("registry-20200101T000000Z-00000000.backup"), "another's");
             Set<Path> seen = new HashSet<>(Set.of(foreign));
             Await.until("three backups", SOON, () -> seen.addAll(files(backups)) && seen.size() > 3);
-            Await.until("no problem", SOON, () -> !http.send("GET", PROBLEMS).contains("backup"));
+            Await.until("no problem", SOON, () -> !http.get(PROBLEMS).ok().contains("backup"));
             Await.until("two are kept", SOON, () -> files(backups).size() == 3);
             server.stop();
 
@@ -85,19 +84,19 @@ class ScheduledBackupsTest {
                 "--registry.backup.directory=" + directory,
                 "--registry.backup.interval=1s",
                 "--registry.backup.keep=1")) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             String entry = "/v1/cs/configs?dataId=d&group=g&content=text";
-            http.send("POST", entry);
+            http.post(entry).ok();
             Set<Path> seen = new HashSet<>(files(directory));
             int before = seen.size();
             Await.until(
                     "a backup with the entry", SOON, () -> seen.addAll(files(directory)) && seen.size() > before + 1);
 
-            http.send("DELETE", entry);
-            Await.until("a problem", SOON, () -> http.send("GET", PROBLEMS).contains("backups-held"));
+            http.delete(entry).ok();
+            Await.until("a problem", SOON, () -> http.get(PROBLEMS).ok().contains("backups-held"));
 
-            http.send("POST", entry);
-            Await.until("no problem", SOON, () -> !http.send("GET", PROBLEMS).contains("backups-held"));
+            http.post(entry).ok();
+            Await.until("no problem", SOON, () -> !http.get(PROBLEMS).ok().contains("backups-held"));
         }
     }
 

@@ -3,8 +3,8 @@ package io.registry.server.e2e.storage;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
@@ -31,7 +31,7 @@ class WarmRestartIT {
 
     private final TestServer server = TestServer.fork(
             "--registry.distro.owner-lease=" + LEASE.toSeconds() + "s", "--registry.distro.snapshot-interval=1s");
-    private final AdminHttp http = new AdminHttp(server);
+    private final Http http = server.http();
 
     @AfterEach
     void end() {
@@ -146,7 +146,8 @@ class WarmRestartIT {
     }
 
     private String http(String method, String path) {
-        return http.send(method, path, "serviceName", "G1@@" + SERVICE, "ip", "10.0.0.3", "port", 3);
+        return http.exchange(method, path, "serviceName", "G1@@" + SERVICE, "ip", "10.0.0.3", "port", 3)
+                .ok();
     }
 
     private void awaitSnapshotOf(String service) {

@@ -22,6 +22,7 @@ import io.registry.server.http.Param;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.RawConnections;
 import jakarta.servlet.ServletException;
@@ -33,9 +34,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +99,7 @@ class ApiServletTest {
     private static final int BODY_BYTES_MAX = 2 * 1024 * 1024;
     private static final Tomcat TOMCAT = new Tomcat();
     private static final ExecutorService RESERVE = Executors.newSingleThreadExecutor();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Http HTTP = Http.at("").ownConnections(client -> client.version(HttpClient.Version.HTTP_2));
 
     /** The query strings of the requests that released their thread before they were answered. */
     private static final Set<String> SUSPENDED = ConcurrentHashMap.newKeySet();
@@ -234,20 +234,15 @@ class ApiServletTest {
         RESERVE.shutdown();
     }
 
-    private static HttpResponse<String> send(String method, String path, String contentType, String body)
-            throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + TOMCAT.getConnector().getLocalPort() + "/nacos" + path);
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofString(body));
-        if (!contentType.isEmpty()) {
-            request.header("Content-Type", contentType);
-        }
-        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    private static Http.Response send(String method, String path, String contentType, String body) {
+        return HTTP.to("http://127.0.0.1:" + TOMCAT.getConnector().getLocalPort() + "/nacos")
+                .header("Content-Type", contentType.isEmpty() ? null : contentType)
+                .body(BodyPublishers.ofString(body))
+                .exchange(method, path);
     }
 
-    private static String line(String method, String path, String contentType, String body)
-            throws IOException, InterruptedException {
-        HttpResponse<String> response = send(method, path, contentType, body);
+    private static String line(String method, String path, String contentType, String body) {
+        Http.Response response = send(method, path, contentType, body);
         String type = response.headers().firstValue("Content-Type").orElse("none");
         return response.statusCode() + " " + type + " " + response.body();
     }
@@ -274,7 +269,7 @@ class ApiServletTest {
         assertThat(line("GET", "/v2/ns/nosuch", "", ""))
                 .startsWith("404 application/json")
                 .contains("\"message\":\"No message available\"");
-        HttpResponse<String> wrongMethod = send("PUT", "/v2/ns/echo", "", "");
+        Http.Response wrongMethod = send("PUT", "/v2/ns/echo", "", "");
         assertThat(wrongMethod.statusCode()).isEqualTo(405);
         assertThat(wrongMethod.headers().firstValue("Allow")).contains("GET, DELETE");
         assertThat(wrongMethod.body()).contains("\"message\":\"Method 'PUT' is not supported.\"");
@@ -521,10 +516,9 @@ class ApiServletTest {
     @Test
     @Timeout(30)
     void aLongResponseIsSentOverHttp2() throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + smallBuffers.getLocalPort() + "/nacos/v1/ns/sized?a=300000");
-
-        HttpResponse<byte[]> response =
-                HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> response = HTTP.to("http://127.0.0.1:" + smallBuffers.getLocalPort()).stream(
+                        "GET", "/nacos/v1/ns/sized?a=300000", HttpResponse.BodyHandlers.ofByteArray())
+                .join();
 
         assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
         assertThat(response.statusCode()).isEqualTo(200);

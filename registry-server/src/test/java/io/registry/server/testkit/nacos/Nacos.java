@@ -3,10 +3,9 @@ package io.registry.server.testkit.nacos;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -95,7 +94,7 @@ public final class Nacos implements AutoCloseable {
     public void protect(String service, double threshold) {
         String query =
                 "?serviceName=" + service + "&protectThreshold=" + threshold + "&ephemeral=true&accessToken=" + token;
-        HttpResponse<String> response = send("PUT", "/v1/ns/service" + query);
+        Response response = send("PUT", "/v1/ns/service" + query);
         if (response.statusCode() == 410) {
             response = send("PUT", "/v3/admin/ns/service" + query);
         }
@@ -109,16 +108,11 @@ public final class Nacos implements AutoCloseable {
                 .asString();
     }
 
-    private HttpResponse<String> send(String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + "/nacos" + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        return HttpClient.newHttpClient()
-                .sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join();
+    private Response send(String method, String path) {
+        return Http.at("http://127.0.0.1:" + ports.get(0) + "/nacos").exchange(method, path);
     }
 
-    private static String success(HttpResponse<String> response) {
+    private static String success(Response response) {
         if (response.statusCode() != 200) {
             throw new AssertionError(response.uri().getPath() + ": " + response.statusCode() + " " + response.body());
         }
