@@ -16,12 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What can be checked of the manual without a server: Java examples, by the rules of {@link JavaBlock}, and links. */
 class ManualTest {
 
-    /** The example of the architecture page is part of the server, whose tests compile it. */
     static List<JavaBlock> examples() throws IOException {
-        return Page.all().stream()
-                .filter(page -> !page.name().equals("docs/internals/architecture.md"))
-                .flatMap(page -> JavaBlock.in(page).stream())
-                .toList();
+        return Page.all().stream().flatMap(page -> JavaBlock.in(page).stream()).toList();
     }
 
     static List<Page> pagesForUsers() throws IOException {

@@ -68,6 +68,17 @@ class RoutesTest {
     }
 
     @Test
+    void theJsonDialectTellsNotReadyFromDenied() {
+        Response closed = Objects.requireNonNull(
+                route("/shop/order").mount().gate().refusal("GET", "/shop/order", "/shop/order"));
+
+        assertThat(closed.status()).isEqualTo(503);
+        assertThat(closed.body()).contains("not ready");
+        assertThat(Dialect.JSON.denied("/shop/order", false, "no login").status())
+                .isEqualTo(403);
+    }
+
+    @Test
     void mistakesInTheTableStopTheStart() {
         RouteGroup root = routes.under("", Access.OPEN);
         assertThatIllegalStateException()

@@ -5,12 +5,10 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +17,6 @@ import org.springframework.boot.logging.LoggingInitializationContext;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.logging.logback.LogbackLoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * One run of a node in the test's JVM, started as {@code main} starts it. What its threads print goes to its own log
@@ -42,15 +38,8 @@ final class EmbeddedNode {
     /** Starts the node in the background: a member of a cluster waits for the others. */
     EmbeddedNode(List<String> arguments, Path logFile) {
         this.logFile = logFile;
-        this.started = CompletableFuture.supplyAsync(() -> start(arguments), this::runAsNode);
-    }
-
-    /** Through the context class loader, by which a test can run a changed server. */
-    private static ConfigurableApplicationContext start(List<String> arguments) {
-        Class<?> server = ClassUtils.resolveClassName(RegistryServer.class.getName(), null);
-        Method start = ClassUtils.getMethod(server, "start", String[].class);
-        return (ConfigurableApplicationContext) Objects.requireNonNull(
-                ReflectionUtils.invokeMethod(start, null, (Object) arguments.toArray(String[]::new)));
+        this.started = CompletableFuture.supplyAsync(
+                () -> RegistryServer.start(arguments.toArray(String[]::new)), this::runAsNode);
     }
 
     void awaitStarted(Duration timeout) {

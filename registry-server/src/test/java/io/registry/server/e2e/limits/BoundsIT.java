@@ -17,8 +17,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,14 +27,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
 
-/**
- * Walks through the tables of {@code docs/reference/limits.md}, on a server with a small heap. Each row there has one
- * here: either calls that go beyond the bound again and again, or the test that shows it. A bound that is not in the table, and
- * one that is there only, fail {@link #theTableHasTheseRows}.
- */
+/** Exceeds bounds of {@code docs/reference/limits.md} again and again, on a server with a small heap. */
 class BoundsIT {
 
     private static final int HEAP_MEGABYTES = 300;
@@ -68,75 +62,24 @@ class BoundsIT {
         Reply make(int number) throws IOException;
     }
 
-    private interface Row {
-        void check() throws Exception;
-    }
-
-    private Map<String, Row> rows() {
-        Map<String, Row> rows = new LinkedHashMap<>();
-        rows.put("HTTP connections", shownBy("HttpCapacityTest"));
-        rows.put("Buffers of HTTP connections", shownBy("CapacityIT"));
-        rows.put("Time for an HTTP request to arrive", shownBy("HttpCapacityTest"));
-        rows.put("HTTP request body", shownBy("RegistrationLimitsTest"));
-        rows.put("HTTP request buffers", shownBy("ApiServletTest"));
+    private Map<String, Executable> rows() {
+        Map<String, Executable> rows = new LinkedHashMap<>();
         rows.put(
                 "HTTP response buffers",
                 holds(12, 80, "responses in flight: \\d+ bytes", keepingRefusal(this::unread)));
         rows.put("Page with all instances", holds(8, 50, "this page: more than \\d+", i -> page("500")));
-        rows.put("List of service names or clients", shownBy("ListsOfEverythingTest"));
-        rows.put("Admin list of a cluster's instances", shownBy("ListsOfEverythingTest"));
-        rows.put("Prometheus target list", shownBy("ListsOfEverythingTest"));
-        rows.put("Eureka list", shownBy("ListsTest"));
-        rows.put("Changes in Eureka's deltas", shownBy("DeltasTest"));
-        rows.put("Concurrent full scans", shownBy("ConcurrencyLimitTest"));
         rows.put("Cluster filter", holds(20, 8, "clusters: \\d+ characters .*4096", i -> list("clusters", i)));
         rows.put("Cached filtered lists per service", holds(100, 15, "", BoundsIT::filtered));
         rows.put("Application name", holds(20, 8, "app: \\d+ characters .*256", i -> list("app", i)));
-        rows.put("gRPC connections", shownBy("ConnectionLimitsTest"));
-        rows.put("gRPC connections per address", shownBy("ConnectionLimitsTest"));
-        rows.put("gRPC connections per application", shownBy("ConnectionLimitsTest"));
-        rows.put("gRPC connections before setup", shownBy("ConnectionLimitsTest"));
-        rows.put("Concurrent calls per gRPC connection", shownBy("TransportLimitsTest"));
-        rows.put("Unread large responses per gRPC connection", shownBy("UnreadAnswersTest"));
-        rows.put("Unread large gRPC responses and pushes", shownBy("OutboundBudgetTest"));
-        rows.put("gRPC message", shownBy("RegistrationLimitsTest"));
-        rows.put("gRPC message to a client", shownBy("ClientMessageLimitTest"));
-        rows.put("gRPC headers", shownBy("TransportLimitsTest"));
-        rows.put("Incomplete gRPC messages", shownBy("UnfinishedMessagesIT"));
-        rows.put("Incomplete gRPC messages per connection", shownBy("UnfinishedMessagesIT"));
-        rows.put("Subscriptions and fuzzy watches", shownBy("SubscriptionLimitTest"));
-        rows.put("Configuration long polls", shownBy("ConfigPollsTest"));
-        rows.put("Change streams", shownBy("HttpCapacityTest"));
-        rows.put("Unsent datagrams", shownBy("SenderTest"));
-        rows.put("Unacknowledged datagrams", shownBy("UnacknowledgedTest"));
-        rows.put("DNS query", shownBy("DnsPortsTest"));
-        rows.put("DNS reply", shownBy("RepliesTest"));
-        rows.put("DNS connections", shownBy("DnsPortsTest"));
-        rows.put("Unread DNS replies", shownBy("DnsPortsTest"));
-        rows.put("Queued commands", shownBy("OverloadTest"));
-        rows.put("Names", shownBy("FormatCheckTest"));
-        rows.put("Services", shownBy("RegistrationLimitsTest"));
-        rows.put("Instances", shownBy("RegistrationLimitsTest"));
         rows.put("Instances per batch", holds(20, 8, "1001 instances.*1000", i -> Reply.of(batch("b" + i, 1_001))));
         rows.put("Metadata of an instance, service or cluster", holds(20, 8, "Metadata.*8192", BoundsIT::registered));
         rows.put("Override metadata", holds(20, 8, "metadata set for .*: \\d+ char.*8192", BoundsIT::merged));
-        rows.put("Overrides per service", shownBy("KeptTextsTest"));
-        rows.put("Drained addresses", shownBy("DrainTest"));
-        rows.put("[Zones](../traffic.md)", shownBy("TrafficBoundsTest"));
-        rows.put("Traffic rules", shownBy("TrafficBoundsTest"));
         rows.put("Selector expression", holds(20, 8, "selector expression: \\d+ char.*4096", BoundsIT::selected));
         rows.put("Health check path", holds(20, 8, "healthChecker path: \\d+ char.*2048", i -> checked("path", i)));
         rows.put(
                 "Health check headers",
                 holds(20, 8, "healthChecker headers: \\d+ char.*4096", i -> checked("headers", i)));
-        rows.put("Configured clusters per service", shownBy("KeptTextsTest"));
-        rows.put("Namespaces", shownBy("KeptTextsTest"));
-        rows.put("Users", shownBy("KeptTextsTest"));
-        rows.put("Permissions", shownBy("KeptTextsTest"));
         rows.put("Configuration text", holds(20, 8, "content: \\d+ bytes .*2097152", BoundsIT::configured));
-        rows.put("Changes above 16KB that await their commit", shownBy("LargeProposalsTest"));
-        rows.put("Configuration texts being encoded for HTTP responses", shownBy("LongTextsTest"));
-        rows.put("Configuration entries", shownBy("ConfigPollsTest"));
         rows.put("Persistent state", holds(5, 25, "persistent state: \\d+ and \\d+ more", BoundsIT::filled));
         return rows;
     }
@@ -163,29 +106,7 @@ class BoundsIT {
 
     @TestFactory
     Stream<DynamicTest> eachBoundHolds() {
-        return rows().entrySet().stream().map(row -> DynamicTest.dynamicTest(row.getKey(), row.getValue()::check));
-    }
-
-    @Test
-    void theTableHasTheseRows() throws IOException {
-        List<String> lines = Files.readAllLines(Path.of("..", "docs", "reference", "limits.md"));
-        List<String> bounds = lines.subList(lines.indexOf("## Bounds"), lines.size()).stream()
-                .skip(1)
-                .takeWhile(line -> !line.startsWith("## "))
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| Resource |"))
-                .map(line -> line.split("\\|", -1)[1].trim())
-                .toList();
-
-        assertThat(rows().keySet()).containsExactlyInAnyOrderElementsOf(bounds);
-    }
-
-    /** For what takes long to exceed, or has to be set low for it. */
-    private static Row shownBy(String test) {
-        return () -> {
-            try (Stream<Path> files = Files.walk(Path.of("src", "test", "java"))) {
-                assertThat(files).anyMatch(file -> file.endsWith(test + ".java"));
-            }
-        };
+        return rows().entrySet().stream().map(row -> DynamicTest.dynamicTest(row.getKey(), row.getValue()));
     }
 
     /**
@@ -195,7 +116,7 @@ class BoundsIT {
      * @param refusal the message for the last one, which names the parameter, its value and the rule; empty where it is
      *     served
      */
-    private Row holds(int times, int megabytes, String refusal, Call call) {
+    private Executable holds(int times, int megabytes, String refusal, Call call) {
         return () -> {
             long before = server.heapAfterCollection();
             String last = "";

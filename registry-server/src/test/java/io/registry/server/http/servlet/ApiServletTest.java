@@ -12,6 +12,7 @@ import io.registry.server.http.Access;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.CrossSiteCheck;
+import io.registry.server.http.Dialect;
 import io.registry.server.http.Guard;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
@@ -68,6 +69,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The servlet in a real container, over a table of a few routes. */
 class ApiServletTest {
@@ -119,6 +122,8 @@ class ApiServletTest {
     /** A second port, whose send buffers are as small as those of a new connection on a real network. Offers HTTP/2. */
     private static Connector smallBuffers;
 
+    record Order(String item) {}
+
     private static Routes routes() {
         Param.Given<String> a = Param.text("a", "Echoed.").orElse("-");
         Param<String> name = Param.text("name", "Echoed.");
@@ -130,6 +135,12 @@ class ApiServletTest {
         };
         Routes routes = NacosRoutes.open()
                 .mount("/v1/ns/closed", NacosDialect.NAMING_V1, (method, uri, path) -> Response.bare(503, "closed"));
+        routes.mount("/shop", Dialect.JSON)
+                .under("/shop", Access.OPEN)
+                .post(
+                        "/orders",
+                        of(call -> Response.text(200, call.json(Order.class).item()))
+                                .body(Order.class));
         routes.under("/v1/ns", Access.OPEN)
                 .get(
                         "/numbers",
@@ -257,6 +268,22 @@ class ApiServletTest {
         assertThat(line("PATCH", "/v1/ns/echo?a=2", form, "a=1")).isEqualTo("200 text/plain;charset=UTF-8 PATCH 2");
         assertThat(line("PATCH", "/v1/ns/echo", "application/json", "{\"a\":1}"))
                 .isEqualTo("200 text/plain;charset=UTF-8 PATCH -");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POST | /shop/orders | text/plain       | {}                     | 415 | Content-Type: text/plain (expected: application/json)
+            POST | /shop/orders | application/json | {"item":               | 400 | body: malformed at line 1
+            POST | /shop/orders | application/json | {"item":"a","other":1} | 400 | body.other: unknown (expected: one of item)
+            POST | /shop/orders | application/json | {}                     | 400 | body.item: absent
+            PUT  | /shop/orders | application/json | {}                     | 405 | method: PUT (expected: POST)
+            POST | /shop/other  | application/json | {}                     | 404 | no such path
+            """)
+    void badRequestsGetTheErrorsOfTheJsonDialect(
+            String method, String path, String type, String body, int status, String message) {
+        assertThat(send(method, path, type, body).expect(status).body())
+                .startsWith("{\"code\":")
+                .contains(message);
     }
 
     @Test
