@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import java.util.Arrays;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandCodec;
@@ -19,9 +20,16 @@ record Admission(DiskBudget disk, PersistentStore store) {
 
     /** Throws {@code STORAGE} unless there is room. A removal may use the reserve, because it makes room. */
     void check(byte[] entry) {
-        if (!disk.hasRoom() && !(isRemoval(entry) && disk.fits(entry.length))) {
+        if (!disk.hasRoom() && !(isRemoval(entry) && disk.fits(entry.length)) && !isPaddingThatFits(entry)) {
             throw new RegistryException(ErrorCode.STORAGE, disk.refusal());
         }
+    }
+
+    /** A purge needs it, and then deletes the whole segment. */
+    private boolean isPaddingThatFits(byte[] entry) {
+        return entry.length > REMOVAL_BYTES_MAX
+                && disk.fits(RaftSettings.SEGMENT_BYTES_MAX)
+                && Arrays.equals(entry, CommandCodec.encode(LogErasure.padding()));
     }
 
     private boolean isRemoval(byte[] entry) {

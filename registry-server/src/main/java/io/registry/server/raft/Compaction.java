@@ -96,17 +96,20 @@ final class Compaction {
         }
     }
 
-    /** Writes a snapshot if none covers an index and that is applied. Returns whether one covers it now. */
-    boolean cover(long index) {
-        exclusively(() -> {
+    /** Compacts the log up to an index, if that is applied. Returns whether a snapshot covers it now. */
+    boolean cover(long index) throws IOException {
+        writing.lock();
+        try {
             Position now = log.position();
-            if (baseline.index() < index
-                    && checksToSkip == 0
-                    && now != null
-                    && now.at().getIndex() >= index) {
+            if (now != null && baseline.index() >= index) {
+                // A crash may have come between the snapshot and the deletion.
+                log.purge(baseline.index());
+            } else if (now != null && checksToSkip == 0 && now.at().getIndex() >= index) {
                 compact(now);
             }
-        });
+        } finally {
+            writing.unlock();
+        }
         return baseline.index() >= index;
     }
 

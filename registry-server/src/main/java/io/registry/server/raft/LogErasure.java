@@ -1,5 +1,10 @@
 package io.registry.server.raft;
 
+import java.util.concurrent.TimeUnit;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
@@ -11,9 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes purged texts from this member's files: it closes the open segment, writes a snapshot, and deletes all that came
+ * Removes purged texts from this member's files: it writes a snapshot, and deletes the segments that came
  * before. The state names the latest purge, and a file the latest that was erased here. So a member that crashes meanwhile, or
  * learns of the purge from a snapshot, still does it.
+ *
+ * <p>Ratis deletes only closed segments, and closes one when it is full or the term changes. So the open segment is padded
+ * with commands that have no effect. Unlike an election, that fails no write, and any member can do it under any leader.
  *
  * <p><b>Threading</b>: one thread; blocks.
  */
@@ -24,13 +32,27 @@ final class LogErasure {
     /** A follower that installs a snapshot needs the entries after it, so a series of purges must leave them for a while. */
     private static final int STEPS_BETWEEN_ROUNDS = 15;
 
-    /**
-     * An erasure under way.
-     *
-     * @param applied no later entry holds a purged text
-     * @param closedEnd no segment with such an entry ends later
-     */
-    private record Round(String purge, long applied, long closedEnd) {}
+    private static final int PADDING_BYTES = 256 << 10;
+    private static final int PADDINGS_PER_STEP = 16;
+
+    /** A round takes about five. */
+    private static final int STEPS_BEFORE_WARNING = 20;
+
+    /** An erasure under way. */
+    private static final class Round {
+        private final String purge;
+
+        /** No later committed entry holds a purged text. */
+        private final long index;
+
+        private int steps;
+        private boolean padded;
+
+        Round(String purge, long index) {
+            this.purge = purge;
+            this.index = index;
+        }
+    }
 
     private final Path mark;
     private final LogFiles logFiles;
@@ -38,7 +60,6 @@ final class LogErasure {
     private final Compaction compaction;
     private @Nullable String erased;
     private @Nullable Round round;
-    private boolean failing;
     private int stepsToSkip;
 
     /** {@code root} is the directory of the Raft group. */
@@ -49,24 +70,39 @@ final class LogErasure {
         this.compaction = compaction;
     }
 
-    /** Call about once a second. The pause after the first step lets followers fetch the entries that are about to go. */
-    void step(Compaction.Position now, Segments segments) {
+    /** Returns a command without effect that every release with purges can apply: no entry has an empty group. */
+    static PersistentCommand padding() {
+        return new PersistentCommand.RemoveConfig(new ConfigKey("", "", "-".repeat(PADDING_BYTES)));
+    }
+
+    /**
+     * Call about once a second.
+     *
+     * @param purgeIndex that of the latest purge in {@code now}, or a later one
+     */
+    void step(Compaction.Position now, long purgeIndex, PersistentLog log) {
         String purge = now.state().switches().get(ClusterSwitches.LAST_PURGE);
+        if (stepsToSkip > 0) {
+            stepsToSkip--;
+        } else if (round != null) {
+            advance(round, now, log);
+        } else if (purge != null && !purge.equals(erased)) {
+            round = new Round(purge, purgeIndex);
+            advance(round, now, log);
+        }
+    }
+
+    private void advance(Round begun, Compaction.Position now, PersistentLog log) {
+        String obstacle;
         try {
-            if (round != null) {
-                finish(round, segments);
-            } else if (stepsToSkip > 0) {
-                stepsToSkip--;
-            } else if (purge != null && !purge.equals(erased())) {
-                segments.closeOpen();
-                round = new Round(purge, now.at().getIndex(), segments.lastIndex());
-            }
-            failing = false;
+            obstacle = begun.purge.equals(erased()) ? null : erase(begun, now, log);
         } catch (IOException | RuntimeException e) {
-            if (!failing) {
-                LOG.warn("purged versions are still in the data directory, retrying: cause={}", e.toString());
-            }
-            failing = true;
+            obstacle = Failures.cause(e).toString();
+        }
+        if (obstacle == null) {
+            round = null;
+        } else if (++begun.steps == STEPS_BEFORE_WARNING) {
+            LOG.warn("purged versions are still in the data directory, retrying: cause={}", obstacle);
         }
     }
 
@@ -77,19 +113,46 @@ final class LogErasure {
         return erased;
     }
 
-    private void finish(Round begun, Segments segments) throws IOException {
-        // A new leader may have truncated the log since.
-        long end = Math.min(begun.closedEnd(), segments.lastIndex());
-        if (!compaction.cover(end)) {
-            return;
+    /** Returns what the round still waits for, or null once it is complete. */
+    private @Nullable String erase(Round begun, Compaction.Position now, PersistentLog log) throws IOException {
+        long end = logFiles.endOfSegmentsUpTo(begun.index);
+        // At least once: only a new entry makes Ratis drop the uncommitted ones of a former leader.
+        if (!begun.padded || end >= now.at().getIndex()) {
+            if (!log.staleness().isCurrent()) {
+                return "this member has not caught up with a leader";
+            }
+            pad(begun, log);
+            // The pause until the next step lets followers fetch the entries that are about to go.
+            return "the open segment of the log is not full yet";
         }
-        segments.deleteUpTo(end);
-        if (snapshots.keepOnlyLatest() && logFiles.beginsAfter(begun.applied())) {
-            AtomicFile.write(mark, begun.purge().getBytes(StandardCharsets.ISO_8859_1));
-            erased = begun.purge();
-            round = null;
-            stepsToSkip = STEPS_BETWEEN_ROUNDS;
-            LOG.info("purged versions are erased from the data directory");
+        // Beyond the end, because Ratis skips a deletion up to an index that it has had before.
+        if (!compaction.cover(Math.max(begun.index, end + 1))) {
+            return "no snapshot could be written";
         }
+        if (!snapshots.keepOnlyLatest()) {
+            return "a snapshot of the leader has arrived in part";
+        }
+        if (!logFiles.beginsAfter(begun.index)) {
+            return "the segments of the log up to entry " + end + " are not deleted yet";
+        }
+        AtomicFile.write(mark, begun.purge.getBytes(StandardCharsets.ISO_8859_1));
+        erased = begun.purge;
+        stepsToSkip = STEPS_BETWEEN_ROUNDS;
+        LOG.info("purged versions are erased from the data directory");
+        return null;
+    }
+
+    /** One entry at a time, so that the writes of clients pass in between. */
+    private void pad(Round begun, PersistentLog log) throws IOException {
+        int left = PADDINGS_PER_STEP;
+        do {
+            var unused = log.propose(padding())
+                    .toCompletableFuture()
+                    // The proposal itself must end only with its entry, which frees its share of the heap.
+                    .copy()
+                    .orTimeout(Forwarding.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            begun.padded = true;
+        } while (--left > 0 && logFiles.endOfSegmentsUpTo(begun.index) == LogFiles.OPEN);
     }
 }

@@ -29,8 +29,11 @@ final class LogFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
-    /** Both groups hold the index of the first entry. */
-    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(?<open>\\d+)|(?<closed>\\d+)-\\d+)");
+    /** The end of a segment that is still being written. */
+    static final long OPEN = Long.MAX_VALUE;
+
+    /** The first two groups hold the index of the first entry. */
+    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(?<open>\\d+)|(?<closed>\\d+)-(?<end>\\d+))");
 
     private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
@@ -97,16 +100,25 @@ final class LogFiles {
 
     /** Returns whether no segment holds an entry up to an index, even after a power failure. Works on an open log. */
     boolean beginsAfter(long index) throws IOException {
+        if (endOfSegmentsUpTo(index) >= 0) {
+            return false;
+        }
+        AtomicFile.syncDirectory(directory);
+        return true;
+    }
+
+    /** Returns the last index of the segments that hold an entry up to an index, or {@link #OPEN}; -1 if none does. */
+    long endOfSegmentsUpTo(long index) throws IOException {
+        long end = -1;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
             for (Path file : files) {
                 Matcher name = SEGMENT.matcher(file.getFileName().toString());
                 if (name.matches() && firstIndex(name) <= index) {
-                    return false;
+                    end = Math.max(end, name.group("open") != null ? OPEN : Long.parseLong(name.group("end")));
                 }
             }
         }
-        AtomicFile.syncDirectory(directory);
-        return true;
+        return end;
     }
 
     private static long firstIndex(Matcher name) {

@@ -244,7 +244,7 @@ public final class RaftLog implements PersistentLog {
             open.machine.betweenSnapshots(historyRoom::check);
             open.machine.compactIfDue();
             if (erases) {
-                open.machine.eraseIfDue();
+                open.machine.eraseIfDue(this);
             }
             open.keepVote(member);
             if (levels.allowsMark()) {

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.persistent.PersistentLog;
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.RegistryLoop;
@@ -89,6 +90,9 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Set at an undecodable entry. After it, nothing is applied, published or compacted into a snapshot. */
     private volatile boolean halted;
 
+    /** The index of the latest purge, or of a snapshot that may include one. Written under the lock. */
+    private volatile long purgeIndex;
+
     private record Waiter(long index, CompletableFuture<TermIndex> future) implements Comparable<Waiter> {
         @Override
         public int compareTo(Waiter other) {
@@ -139,7 +143,7 @@ final class StoreStateMachine extends BaseStateMachine {
     public void pause() {
         compaction.exclusively(() -> {
             try {
-                segments().awaitFiles();
+                compacted.checkSettled();
                 files.syncTransfers();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -166,15 +170,15 @@ final class StoreStateMachine extends BaseStateMachine {
     }
 
     /** Call once a second, not on the event loop. Its pauses and timeouts count these calls. */
-    void eraseIfDue() {
+    void eraseIfDue(PersistentLog log) {
         Compaction.Position now = compacted.position();
         if (now != null) {
-            erasure.step(now, segments());
+            erasure.step(now, purgeIndex, log);
         }
     }
 
-    private Segments segments() {
-        return new Segments(getServer().join(), getGroupId());
+    private RaftServer.Division division() throws IOException {
+        return getServer().join().getDivision(getGroupId());
     }
 
     /** Runs a step while no snapshot is being written. Blocks. */
@@ -192,6 +196,7 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             deliver(target.restore(state));
             setLastAppliedTermIndex(snapshot.getTermIndex());
+            purgeIndex = snapshot.getIndex();
             results.skipTo(snapshot.getIndex());
             compaction.covered(position());
             completeWaiters();
@@ -277,6 +282,9 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             PersistentStore.Applied applied = target.apply(command);
             results.add(entry.getIndex(), applied.result());
+            if (command instanceof PersistentCommand.PurgeHistory) {
+                purgeIndex = entry.getIndex();
+            }
             logBytes += entry.getSerializedSize();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             position = position();
@@ -428,6 +436,9 @@ final class StoreStateMachine extends BaseStateMachine {
 
     private final class CompactedLog implements Compaction.Log {
 
+        /** Guarded by the lock of {@link Compaction}. */
+        private CompletableFuture<?> deletions = CompletableFuture.completedFuture(null);
+
         @Override
         public Compaction.@Nullable Position position() {
             applying.lock();
@@ -442,8 +453,20 @@ final class StoreStateMachine extends BaseStateMachine {
         @Override
         public void purge(long index) throws IOException {
             // Ratis logs a failure, and deletes the segments with those of the next snapshot.
-            var unused =
-                    getServer().join().getDivision(getGroupId()).getRaftLog().purge(index);
+            deletions = CompletableFuture.allOf(deletions, division().getRaftLog().purge(index));
+        }
+
+        /**
+         * Throws while work on the files is queued. Ratis drops that queue when it installs a snapshot: a segment that it
+         * takes for closed would stay open, and one that it takes for deleted would stay.
+         */
+        void checkSettled() throws IOException {
+            var log = division().getRaftLog();
+            long flushed = log.getFlushIndex();
+            // An installation sets the flush index back to its own, although later entries may be stored.
+            if (!deletions.isDone() || flushed < log.getNextIndex() - 1 && flushed > files.latestIndex()) {
+                throw new IOException("segments of the log are still being written or deleted");
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.registry.server.raft;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.registry.server.core.persistent.CommandCodec;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -138,40 +140,86 @@ class LogErasureTest {
         }
     }
 
-    /** Takes the steps of Ratis for a leader's snapshot, while its thread for files is behind. */
     @Test
-    void aSnapshotThatArrivesDuringAnErasureLeavesNoSegmentBehind() throws Exception {
+    void aFormerLeaderThatReturnsToAnIdleClusterLosesItsUncommittedTextsToo() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node deposed = nodes.get(0);
+            List<Node> others = nodes.subList(1, 3);
+            leak(deposed.fixture());
+            others.forEach(node -> node.proxy.cut());
+            // More than the others will write, so that these outlast the installation of their snapshot.
+            for (int i = 0; i < 300; i++) {
+                deposed.fixture().submitRaw(CommandCodec.encode(LogFixture.text(MARKER, 1, i)));
+            }
+            assertThat(deposed.fixture().accepts(LogFixture.put(1))).isFalse();
+            deposed.stop();
+            others.forEach(node -> node.proxy.restore());
+            purge(others.get(0).fixture(), KEY);
+            others.forEach(node -> awaitErased(node.data));
+
+            deposed.launch();
+
+            awaitErased(deposed.data);
+            awaitEqual(nodes);
+            deposed.stop();
+            deposed.launch();
+            deposed.fixture().insist(LogFixture.put(2));
+        }
+    }
+
+    @Test
+    void aStandaloneServerTakesEveryWriteDuringAnErasure() {
         try (LogFixture log = LogFixture.open(directory)) {
             leak(log);
-            RaftMember member = (RaftMember) field(field(log.log, "current"), "member");
-            var division = member.server().getDivision(member.machine().getGroupId());
-            Segments segments = new Segments(member.server(), member.machine().getGroupId());
-            long last = segments.lastIndex();
-            // No snapshot is loaded here, so Ratis would look for a deleted entry without end.
-            Await.until(
-                    "applied",
-                    STATED,
-                    () -> member.machine().getLastAppliedTermIndex().getIndex() >= last);
-            Thread install = new Thread(() -> {
-                synchronized (division) {
-                    member.machine().pause();
-                    var unused = division.getRaftLog().onSnapshotInstalled(last);
-                }
+            purge(log, KEY);
+            AtomicInteger ports = new AtomicInteger();
+
+            Await.until("erased", STATED, () -> {
+                log.propose(LogFixture.put(ports.incrementAndGet()));
+                return FileSearch.holding(MARKER, directory).isEmpty();
             });
 
-            // The thread needs this monitor to finish the closing of a segment.
-            synchronized (field(field(division.getRaftLog(), "fileLogWorker"), "writeTasks")) {
-                segments.closeOpen();
-                segments.deleteUpTo(last);
-                install.start();
-                Await.until(
-                        "installed, or waiting",
-                        STATED,
-                        () -> !install.isAlive() || install.getState() == Thread.State.TIMED_WAITING);
-            }
-            install.join();
+            assertThat(log.instances()).isEqualTo(ports.get());
+            assertThat(log.state().configuration()).containsOnlyKeys(KEY);
+        }
+    }
 
-            awaitErased(RaftMember.directory(LogFixture.config(directory)).resolve("current"));
+    @Test
+    void anErasureMayUseTheReserveOfTheDisk() {
+        try (LogFixture log = LogFixture.open(directory)) {
+            leak(log);
+        }
+        var tight = new RaftConfig(directory, "test", LogFixture.NODE, Long.MAX_VALUE / 2, 20_000, null);
+        try (LogFixture log = LogFixture.open(tight)) {
+            assertThat(log.accepts(LogFixture.put(1))).isFalse();
+
+            purge(log, KEY);
+
+            awaitErased(directory);
+        }
+    }
+
+    /** Ratis pauses the state machine for a leader's snapshot, and then drops what its thread for files has queued. */
+    @Test
+    void noSnapshotIsInstalledWhileWorkOnTheFilesIsQueued() throws Exception {
+        try (LogFixture log = LogFixture.open(directory)) {
+            leak(log);
+            StoreStateMachine machine = log.log.member().machine();
+            var ratis = log.log.member().server().getDivision(machine.getGroupId()).getRaftLog();
+            Await.until("flushed", STATED, () -> ratis.getFlushIndex() == ratis.getNextIndex() - 1);
+
+            // The thread needs this monitor to finish the first write, so the second stays queued.
+            synchronized (field(field(ratis, "fileLogWorker"), "writeTasks")) {
+                long first = ratis.getNextIndex();
+                log.submitRaw(CommandCodec.encode(LogFixture.put(1)));
+                log.submitRaw(CommandCodec.encode(LogFixture.put(2)));
+                Await.until("appended", STATED, () -> ratis.getNextIndex() >= first + 2);
+
+                assertThatThrownBy(machine::pause).hasMessageContaining("still being written");
+            }
+            log.insist(LogFixture.put(3));
+            assertThat(log.instances()).isEqualTo(3);
         }
     }
 

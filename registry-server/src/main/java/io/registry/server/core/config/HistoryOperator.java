@@ -1,5 +1,6 @@
 package io.registry.server.core.config;
 
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
@@ -141,10 +142,17 @@ public final class HistoryOperator {
     /**
      * Drops all versions of an entry, and makes every member erase their texts from its files. The present text stays.
      *
-     * @return how many versions the entry had just before
+     * @return how many versions the entry had just before; fails with {@code ILLEGAL_STATE} while it has gray releases
      */
     public CompletionStage<Integer> purge(ConfigKey key) {
         return log.whenCurrent(() -> {
+            List<String> releases = store.state().gray().of(key).all().stream().map(GrayRelease::name).toList();
+            if (!releases.isEmpty()) {
+                throw new RegistryException(
+                        ErrorCode.ILLEGAL_STATE,
+                        "gray releases of " + key + ": " + String.join(", ", releases)
+                                + " (expected: none, since their texts would outlast the purge; stop or promote them first)");
+            }
             int versions = store.state().history().versions(key).size();
             return log.propose(new PersistentCommand.PurgeHistory(key, ids.getAsLong()))
                     .thenApply(done -> versions);
