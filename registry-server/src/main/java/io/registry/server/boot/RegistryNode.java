@@ -201,7 +201,7 @@ final class RegistryNode {
 
     /** Opens the ports while the state loads, and returns when clients are served. After a failure, call {@link #stop}. */
     void start() throws IOException {
-        diagnostics.audit().start("incarnation " + base.identity().incarnation());
+        diagnostics.audit().start("incarnation " + base.identity().starts());
         CompletableFuture<@Nullable Void> loaded = state.load();
         closers.push(() -> StopSteps.await("leave the cluster", SCALE_DOWN_TIMEOUT, state.raft()::leaveIfScaledDown));
         closers.push(this::saveSnapshot);
@@ -349,7 +349,7 @@ final class RegistryNode {
             if (properties.cluster().statefulSet()) {
                 RemovedMember.reset(properties.dataDir());
             }
-            return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved());
+            return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved(), new SystemClock().wallMillis());
         } catch (IOException e) {
             throw StartupException.because(e);
         }

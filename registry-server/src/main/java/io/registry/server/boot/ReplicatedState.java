@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.server.core.persistent.Staleness;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.message.DistroMessage;
@@ -108,10 +109,10 @@ final class ReplicatedState {
 
         // Raft also defines the membership.
         raft = raftLog(base, local);
-        local.readiness().followLog(raft::staleness);
         log = new BoundedLog(raft, local.store(), limits.persistentBytes());
 
         peers = peerChannel(base, loop, raft.membership(), datum);
+        local.readiness().followLog(this::staleness);
         DistroProtocol<ServiceKey, ClientData> distro = new DistroProtocol<>(
                 identity.id(),
                 identity.incarnation(),
@@ -359,6 +360,11 @@ final class ReplicatedState {
         meters.counters("registry.peer.drops", "reason", counters.drops(), tag);
         meters.counters("registry.peer.streams", "event", counters.streams(), tag);
         meters.counters("registry.peer.calls", "outcome", counters.calls(), tag);
+    }
+
+    private Staleness staleness() {
+        Staleness ofLog = raft.staleness();
+        return peers.isOutdated() && !ofLog.isBehind() ? new Staleness(ofLog.age(), Staleness.State.REVERTED) : ofLog;
     }
 
     /** Ends the process in order, on another thread: the shutdown waits for the caller. */

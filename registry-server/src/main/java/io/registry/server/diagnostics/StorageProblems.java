@@ -28,6 +28,8 @@ public final class StorageProblems implements ProblemSource {
 
         if (staleness.state() == Staleness.State.SUPERSEDED) {
             found.accept(Reason.SUPERSEDED.critical(address));
+        } else if (staleness.state() == Staleness.State.REVERTED) {
+            found.accept(Reason.REVERTED.critical(address));
         } else if (staleness.isBehind()) {
             found.accept(Reason.BEHIND_LEADER.critical(
                     address, Map.of("seconds", staleness.age().toSeconds())));

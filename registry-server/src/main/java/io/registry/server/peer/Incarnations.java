@@ -18,10 +18,15 @@ final class Incarnations {
     void see(NodeId node, long incarnation) throws RefusedException {
         long seen = highest.getOrDefault(node, Long.MIN_VALUE);
         if (incarnation < seen) {
-            throw new RefusedException("incarnation of " + node + ": " + incarnation + " (expected: at least " + seen
+            throw new RefusedException(refusalOf(node, incarnation) + seen
                     + "; an older copy of its data directory was started)");
         }
         highest.put(node, incarnation);
+    }
+
+    /** Returns how a refusal begins. Every release words it so, and the refused member recognizes it by that. */
+    static String refusalOf(NodeId node, long incarnation) {
+        return "incarnation of " + node + ": " + incarnation + " (expected: at least ";
     }
 
     void keepOnly(Set<NodeId> members) {

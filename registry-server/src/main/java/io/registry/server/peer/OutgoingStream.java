@@ -44,6 +44,7 @@ final class OutgoingStream {
     private @Nullable Attempt current;
     private @Nullable Future<?> retry;
     private boolean closed;
+    private volatile boolean outdated;
     private int failuresInRow;
     private @Nullable Runnable whenClosed;
 
@@ -60,6 +61,11 @@ final class OutgoingStream {
     /** Thread-safe. */
     boolean isUp() {
         return counters.isUp();
+    }
+
+    /** Returns whether the peer has refused the latest attempt for the generation of this node. Thread-safe. */
+    boolean isOutdated() {
+        return outdated;
     }
 
     /** Queues a message, or drops it if the stream is down or the queue is full. */
@@ -215,6 +221,7 @@ final class OutgoingStream {
 
     private void opened(Attempt attempt) {
         causes.clear();
+        outdated = false;
         counters.connects.increment();
         calls.opened();
         counters.up(true);
@@ -227,6 +234,7 @@ final class OutgoingStream {
             return;
         }
         current = null;
+        outdated = cause.contains(Incarnations.refusalOf(port.config().self(), port.config().incarnation()));
         boolean wasUp = attempt.session != null;
         counters.up(false);
         counters.failures.increment();

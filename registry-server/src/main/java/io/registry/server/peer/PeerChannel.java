@@ -128,6 +128,16 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         return refusals;
     }
 
+    /** Returns whether a member refuses this node, because it has seen a later generation of it. */
+    public boolean isOutdated() {
+        for (OutgoingStream stream : outgoing.values()) {
+            if (stream.isOutdated()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Counts messages addressed to non-members. */
     public LongAdder unknown() {
         return unknown;

@@ -67,6 +67,7 @@ final class CatchUp {
     private volatile @Nullable String reportedLeader;
 
     private volatile boolean everCaughtUp;
+    private volatile boolean ahead;
 
     /** Written on the event loop. */
     private volatile long caughtUpNanos;
@@ -104,6 +105,11 @@ final class CatchUp {
             state = Staleness.State.UNCONFIRMED;
         }
         return new Staleness(Duration.ofNanos(age), state);
+    }
+
+    /** Returns whether the latest leader that answered lacks entries which this member knows to be committed. */
+    boolean isAhead() {
+        return ahead;
     }
 
     /** Returns whether a member that leads a majority has answered recently. */
@@ -176,16 +182,29 @@ final class CatchUp {
         long askedNanos = nanos.getAsLong();
         RaftMember open = log.member();
         RaftMember member = open == null || open.isClosed() ? null : open;
+        long own = member == null ? -1 : member.committed();
         OptionalLong committed = leaderCommit(member, !callers.isEmpty());
+        if (committed.orElse(own) < own) {
+            // The answer may be that of a leader which has just been deposed.
+            committed = leaderCommit(member, true);
+        }
         if (committed.isEmpty()) {
             return false;
         }
+        if (committed.getAsLong() < own && !ahead) {
+            LOG.warn(
+                    "the leader lacks committed entries of this member, because the others went back to older disks;"
+                            + " start this one with an empty data directory: committed={} leaderCommitted={}",
+                    own,
+                    committed.getAsLong());
+        }
+        ahead = committed.getAsLong() < own;
         long now = nanos.getAsLong();
         if (!seesLeader()) {
             leaderSinceNanos = now;
         }
         leaderSeenNanos = now;
-        if (member == null || !member.isVoter() || !membership.includesSelf()) {
+        if (member == null || ahead || !member.isVoter() || !membership.includesSelf()) {
             return false;
         }
         // In a turn of its own, where a failure is logged.

@@ -198,7 +198,8 @@ final class FollowerAppender extends LogAppenderBase {
             long first = entries.isEmpty()
                     ? RaftLog.INVALID_LOG_INDEX
                     : entries.get(0).getIndex();
-            follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
+            // Ratis would not go back before an acknowledged entry, but a follower on an older disk has lost those.
+            follower.setNextIndex(reply.getNextIndex() <= follower.getMatchIndex() ? reply.getNextIndex() : getNextIndexForInconsistency(first, reply.getNextIndex()));
         } else if (!entries.isEmpty()) {
             follower.updateMatchIndex(last);
             follower.increaseNextIndex(last + 1);

@@ -69,7 +69,7 @@ final class GroupTransport implements RaftServerRpc {
                 .toList();
     }
 
-    /** Sets the file to keep before this member asks for votes. */
+    /** Sets the file to keep before this member asks for votes. Until then it asks for none. */
     void guard(VoteFile file) {
         vote = file;
     }
@@ -92,7 +92,11 @@ final class GroupTransport implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        Objects.requireNonNull(vote).keep();
+        VoteFile file = vote;
+        if (file == null) {
+            throw new IOException("the log of this member is still being opened");
+        }
+        file.keep();
         return RequestVoteReplyProto.parseFrom(
                 call(request.getServerRequest(), RaftPortMessages.VOTE, request.toByteArray()));
     }

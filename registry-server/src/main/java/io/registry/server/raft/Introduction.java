@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import org.jspecify.annotations.Nullable;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
@@ -13,18 +14,30 @@ import java.util.List;
  * @param http the node's advertised address
  * @param clusterId empty until the node has read it from the log, and from an older member
  * @param members empty if the node knows no cluster
+ * @param lineage unknown until the log is opened, and from an older member
  */
-record Introduction(String http, String clusterId, List<NodeId> members) {
+record Introduction(String http, String clusterId, List<NodeId> members, Lineage lineage) {
 
-    static Introduction of(ClusterMember node, Known known) {
+    static Introduction of(ClusterMember node, Known known, Lineage lineage) {
         return new Introduction(
                 node.http(),
                 known.clusterId(),
-                known.members().stream().map(ClusterMember::id).toList());
+                known.members().stream().map(ClusterMember::id).toList(), lineage);
+    }
+
+    /** Returns whether a node that has heard an earlier introduction need not hear this one. */
+    boolean repeats(@Nullable Introduction earlier) {
+        return earlier != null
+                && clusterId.equals(earlier.clusterId)
+                && members.equals(earlier.members)
+                && lineage.onlyExtends(earlier.lineage);
     }
 
     /** Where an id is missing, the members decide: their ids are random too, and no two clusters share one. */
     boolean isStrangerTo(Introduction other) {
+        if (lineage.contradicts(other.lineage)) {
+            return true;
+        }
         if (!clusterId.isEmpty() && !other.clusterId.isEmpty()) {
             return !clusterId.equals(other.clusterId);
         }

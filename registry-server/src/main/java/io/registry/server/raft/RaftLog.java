@@ -210,6 +210,9 @@ public final class RaftLog implements PersistentLog {
     private void open(List<ClusterMember> members) throws IOException {
         continuity.check(RaftMember.recover(RaftMember.directory(config)));
         OpenLog opening = new OpenLog();
+        if (group != null) {
+            group.group().strangers.follow(opening.machine::lineage);
+        }
         GroupTransport transport = group == null
                 ? null
                 : new GroupTransport(
@@ -266,7 +269,7 @@ public final class RaftLog implements PersistentLog {
     /** Returns false while this node is joining or looking for the leader. */
     private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
         Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
-        superseded = parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
+        superseded = parts.catchUp().isAhead() || parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
         switch (state) {
             case BEHIND -> {}
             case MEMBER -> {
@@ -508,6 +511,9 @@ public final class RaftLog implements PersistentLog {
                 : command.featureLevel();
         if (membership.left()) {
             throw noLongerMember();
+        }
+        if (superseded) {
+            throw Refusal.superseded();
         }
         admission.check(entry);
         return large.admit(entry.length, () -> submit(entry, level));

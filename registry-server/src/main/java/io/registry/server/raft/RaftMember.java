@@ -107,9 +107,6 @@ final class RaftMember implements AutoCloseable {
         RaftGroupId group = groupId(config.cluster());
         VoteFile vote = new VoteFile(directory(config).resolve("current"));
         vote.recover();
-        if (transport != null) {
-            transport.guard(vote);
-        }
         RaftPeerId self = RaftPeerId.valueOf(config.self().id().value());
         List<RaftPeer> peers = members.stream().map(RaftMember::peer).toList();
         boolean among = peers.stream().anyMatch(peer -> peer.getId().equals(self));
@@ -123,6 +120,10 @@ final class RaftMember implements AutoCloseable {
                 .build();
         try {
             server.start();
+            if (transport != null) {
+                machine.readLineage();
+                transport.guard(vote);
+            }
             return new RaftMember(server, group, machine, transport, vote);
         } catch (IOException | RuntimeException e) {
             server.close();

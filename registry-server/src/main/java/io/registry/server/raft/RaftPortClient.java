@@ -128,7 +128,7 @@ final class RaftPortClient implements Closeable {
     /** Makes sure that the callee knows which cluster this node belongs to now. After a failure the connection is gone. */
     private Connection introduced(Connection connection, int millis) throws IOException {
         Introduction own = strangers.own();
-        if (own.equals(connection.introduced)) {
+        if (own.repeats(connection.introduced)) {
             return connection;
         }
         RaftPortSocket socket = connection.socket;
@@ -158,7 +158,7 @@ final class RaftPortClient implements Closeable {
             throw new IOException(new String(response.content(), StandardCharsets.UTF_8));
         }
         RaftPortMessages.Hello hello = RaftPortMessages.hello(response.content());
-        return Introduction.of(hello.self(), hello.known());
+        return Introduction.of(hello.self(), hello.known(), Lineage.UNKNOWN);
     }
 
     private byte[] exchange(Connection connection, int kind, byte[] request, int millis) throws IOException {

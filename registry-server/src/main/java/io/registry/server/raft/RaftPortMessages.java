@@ -165,6 +165,9 @@ final class RaftPortMessages {
                 .setHttp(node.http())
                 .setClusterId(node.clusterId())
                 .addAllMember(node.members().stream().map(NodeId::value).toList())
+                .addAllTerm(node.lineage().terms().stream()
+                        .map(term -> PeerProto.Term.newBuilder().setNumber(term.number()).setFirst(term.first()).setLast(term.last()).setProposer(term.proposer()).build())
+                        .toList())
                 .build()
                 .toByteArray();
     }
@@ -178,7 +181,7 @@ final class RaftPortMessages {
         return new Introduction(
                 node.getHttp(),
                 node.getClusterId(),
-                node.getMemberList().stream().map(NodeId::new).toList());
+                node.getMemberList().stream().map(NodeId::new).toList(), new Lineage(node.getTermList().stream().map(term -> new Lineage.Term(term.getNumber(), term.getFirst(), term.getLast(), term.getProposer())).toList()));
     }
 
     static byte[] encodeEntries(List<byte[]> entries) {

@@ -75,6 +75,12 @@ final class Refusal {
                 "this member is behind the leader of the Raft log; try again, or use another member");
     }
 
+    /** The other members follow another log, so this one would never apply the change; it was not accepted. */
+    static RegistryException superseded() {
+        return new RegistryException(
+                ErrorCode.NO_LEADER, "no leader: the other members follow another log than this one; use one of them");
+    }
+
     /** The command was committed, but this member received it inside a snapshot. */
     static RegistryException resultUnknown() {
         return new RegistryException(

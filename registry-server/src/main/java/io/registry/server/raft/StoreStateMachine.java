@@ -93,6 +93,9 @@ final class StoreStateMachine extends BaseStateMachine {
     /** The index of the latest purge, or of a snapshot that may include one. Written under the lock. */
     private volatile long purgeIndex;
 
+    /** Written under the lock. */
+    private volatile Lineage lineage = Lineage.UNKNOWN;
+
     private record Waiter(long index, CompletableFuture<TermIndex> future) implements Comparable<Waiter> {
         @Override
         public int compareTo(Waiter other) {
@@ -177,6 +180,26 @@ final class StoreStateMachine extends BaseStateMachine {
         }
     }
 
+    /** Call once the log is open, and before this member takes part in an election. */
+    void readLineage() {
+        // A compaction during the replay would delete the segments under the reader.
+        compaction.exclusively(() -> {
+            SingleFileSnapshotInfo snapshot = files.storage().getLatestSnapshot();
+            applying.lock();
+            try {
+                lineage = Lineage.read(division().getRaftLog(), snapshot == null ? null : snapshot.getTermIndex());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                applying.unlock();
+            }
+        });
+    }
+
+    Lineage lineage() {
+        return lineage;
+    }
+
     private RaftServer.Division division() throws IOException {
         return getServer().join().getDivision(getGroupId());
     }
@@ -197,6 +220,7 @@ final class StoreStateMachine extends BaseStateMachine {
             deliver(target.restore(state));
             setLastAppliedTermIndex(snapshot.getTermIndex());
             purgeIndex = snapshot.getIndex();
+            lineage = Lineage.UNKNOWN.plus(snapshot.getTermIndex());
             results.skipTo(snapshot.getIndex());
             compaction.covered(position());
             completeWaiters();
@@ -285,6 +309,7 @@ final class StoreStateMachine extends BaseStateMachine {
             if (command instanceof PersistentCommand.PurgeHistory) {
                 purgeIndex = entry.getIndex();
             }
+            lineage = lineage.plus(entry);
             logBytes += entry.getSerializedSize();
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             position = position();
@@ -339,6 +364,7 @@ final class StoreStateMachine extends BaseStateMachine {
         applying.lock();
         try {
             super.notifyTermIndexUpdated(term, index);
+            lineage = lineage.plus(TermIndex.valueOf(term, index));
             completeWaiters();
         } finally {
             applying.unlock();

@@ -26,6 +26,7 @@ final class Strangers {
     private final ClusterMember self;
     private final Supplier<Known> known;
     private final LongSupplier nanos;
+    private volatile Supplier<Lineage> lineage = () -> Lineage.UNKNOWN;
 
     /** When each was last met, by HTTP address. Only nodes that know the secret get here. */
     private final Map<String, Long> metNanos = new ConcurrentHashMap<>();
@@ -36,13 +37,18 @@ final class Strangers {
         this.nanos = nanos;
     }
 
+    /** Call before each opening of the log. */
+    void follow(Supplier<Lineage> ofLog) {
+        lineage = ofLog;
+    }
+
     ClusterMember self() {
         return self;
     }
 
     /** Returns what this node says of itself now. */
     Introduction own() {
-        return Introduction.of(self, known.get());
+        return Introduction.of(self, known.get(), lineage.get());
     }
 
     /** Returns whether a node belongs to another cluster, and remembers the answer. */
@@ -52,7 +58,15 @@ final class Strangers {
             metNanos.remove(other.http());
             return false;
         }
-        if (metNanos.put(other.http(), nanos.getAsLong()) == null) {
+        if (metNanos.put(other.http(), nanos.getAsLong()) != null) {
+            return true;
+        }
+        if (!own.clusterId().isEmpty() && own.clusterId().equals(other.clusterId())) {
+            LOG.warn(
+                    "refusing a member that has committed other entries than this one, because some members went back"
+                            + " to older disks; empty the data directory of the one that is outdated: address={}",
+                    other.http());
+        } else {
             LOG.warn(
                     "refusing a node of another cluster with the same name and secret: address={} itsCluster={}"
                             + " ownCluster={}",
@@ -86,6 +100,7 @@ final class Strangers {
 
     /** Call when this node leaves its cluster, whose strangers need not be those of the next. */
     void forget() {
+        lineage = () -> Lineage.UNKNOWN;
         metNanos.clear();
     }
 }

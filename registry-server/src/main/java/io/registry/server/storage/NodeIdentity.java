@@ -17,8 +17,12 @@ import java.util.Properties;
 import java.util.UUID;
 
 /**
- * The node's id, generated at its first start, and its generation ({@code incarnation}), incremented at every start.
+ * The node's id, generated at its first start, and its generation ({@code incarnation}), which rises at every start.
  * Both are stored in the data directory, which is locked while the node runs, in one file with the {@link LogMark}.
+ *
+ * <p>The other members refuse a generation below one that they have seen, so it follows the clock: a count would go back
+ * with a reverted disk. Only the first start after an upgrade just counts on, so that the earlier release is still accepted
+ * if the disk is put back then.
  *
  * <p>A copy of the directory would duplicate the id. Copies are detected by the inode of the lock file, on file systems
  * that have inodes.
@@ -28,23 +32,29 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     private static final String FILE = "node.properties";
     private static final String ID = "id";
     private static final String INCARNATION = "incarnation";
+    private static final String STARTS = "starts";
     private static final String PLACE = "place";
     private static final String LOG_INDEX = "log-index";
     private static final String LOCK = "lock";
 
+    /** A generation above this is a time. */
+    private static final long STARTS_MAX = 1_000_000_000;
+
     private final Path directory;
     private final NodeId id;
     private final long incarnation;
+    private final long starts;
     private final FileChannel channel;
     private final FileLock lock;
     private volatile OptionalLong reached;
 
     private NodeIdentity(
-            Path directory, NodeId id, long incarnation, OptionalLong reached, FileChannel channel, FileLock lock) {
+            Path directory, NodeId id, long incarnation, long starts, OptionalLong reached, FileChannel channel, FileLock lock) {
         this.reached = reached;
         this.directory = directory;
         this.id = id;
         this.incarnation = incarnation;
+        this.starts = starts;
         this.channel = channel;
         this.lock = lock;
     }
@@ -56,9 +66,9 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
      * @throws IOException if it is unwritable, in use or a copy, or its identity is unreadable; the message names the
      *     remedy
      */
-    public static NodeIdentity take(Path directory, boolean moved) throws IOException {
+    public static NodeIdentity take(Path directory, boolean moved, long wallMillis) throws IOException {
         try {
-            return open(directory, moved);
+            return open(directory, moved, wallMillis);
         } catch (FileSystemException e) {
             throw new IOException(
                     "registry.data-dir: " + directory + " cannot be used: " + PrivateFiles.reason(e)
@@ -83,6 +93,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
                     directory,
                     new NodeId(id),
                     number(file, properties, INCARNATION).orElse(0),
+ starts(file, properties),
                     number(file, properties, LOG_INDEX),
                     channel,
                     lock);
@@ -92,7 +103,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         }
     }
 
-    private static NodeIdentity open(Path directory, boolean moved) throws IOException {
+    private static NodeIdentity open(Path directory, boolean moved, long wallMillis) throws IOException {
         PrivateFiles.makeDirectory(directory);
         FileChannel channel =
                 FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -102,7 +113,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
             Path file = directory.resolve(FILE);
             Properties properties = read(file);
             String id = properties.getProperty(ID, newId().value());
-            long incarnation = number(file, properties, INCARNATION).orElse(0) + 1;
+            long incarnation = Math.max(number(file, properties, INCARNATION).orElse(0) + 1, properties.containsKey(STARTS) ? wallMillis / 1000 : 0);
             String place = place(directory.resolve(LOCK));
             String before = properties.getProperty(PLACE, place);
             if (!before.equals(place) && !moved) {
@@ -110,7 +121,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
                         + " where the original is used no more, start once with --registry.data-dir-moved=true)");
             }
             OptionalLong reached = number(file, properties, LOG_INDEX);
-            NodeIdentity identity = new NodeIdentity(directory, new NodeId(id), incarnation, reached, channel, lock);
+            NodeIdentity identity = new NodeIdentity(directory, new NodeId(id), incarnation, starts(file, properties) + 1, reached, channel, lock);
             identity.write(identity.id, reached);
             PrivateFiles.closeDirectory(directory, file);
             return identity;
@@ -120,8 +131,14 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         }
     }
 
+    /** An earlier release counts its starts in the generation, and drops the count of this one. */
+    private static long starts(Path file, Properties properties) throws IOException {
+        long generation = number(file, properties, INCARNATION).orElse(0);
+        return number(file, properties, STARTS).orElse(generation > STARTS_MAX ? 1 : generation);
+    }
+
     private void write(NodeId node, OptionalLong logIndex) throws IOException {
-        String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + PLACE + "="
+        String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + STARTS + "=" + starts + "\n" + PLACE + "="
                 + place(directory.resolve(LOCK)) + "\n"
                 + (logIndex.isPresent() ? LOG_INDEX + "=" + logIndex.getAsLong() + "\n" : "");
         AtomicFile.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
@@ -193,6 +210,11 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     /** Returns the generation, which starts at 1. */
     public long incarnation() {
         return incarnation;
+    }
+
+    /** Returns how often the node has started, this time included. */
+    public long starts() {
+        return starts;
     }
 
     @Override

@@ -194,7 +194,7 @@ class ScalingTest {
         var group = new GroupConfig(new HeadlessService(), 0, listen, GroupFixture.SECRET, null, true);
         try {
             RemovedMember.reset(data);
-            NodeIdentity identity = NodeIdentity.take(data, false);
+            NodeIdentity identity = NodeIdentity.take(data, false, 0);
             var self = new ClusterMember(identity.id(), address, address, address);
             var config = new RaftConfig(data.resolve("raft"), "test", self, 0, 20_000, group);
             pods.put(ordinal, new Pod(identity, LogFixture.launch(config, identity)));

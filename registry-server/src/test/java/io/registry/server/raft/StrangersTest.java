@@ -118,11 +118,11 @@ class StrangersTest {
     void oneStrangerAmongThreeMembersIsNoMajority() {
         callerKnows.set(new Known(0, List.of(a, b, c), false, "one"));
 
-        caller.recognize(new Introduction(b.http(), "another", List.of()));
-        caller.recognize(new Introduction("127.0.0.9:8848", "another", List.of()));
+        caller.recognize(new Introduction(b.http(), "another", List.of(), Lineage.UNKNOWN));
+        caller.recognize(new Introduction("127.0.0.9:8848", "another", List.of(), Lineage.UNKNOWN));
         assertThat(caller.holdMajority()).isFalse();
 
-        caller.recognize(new Introduction(c.http(), "another", List.of()));
+        caller.recognize(new Introduction(c.http(), "another", List.of(), Lineage.UNKNOWN));
         assertThat(caller.holdMajority()).isTrue();
     }
 

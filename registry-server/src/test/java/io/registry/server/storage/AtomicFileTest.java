@@ -14,10 +14,10 @@ class AtomicFileTest {
     void aStartOnAFullDiskNamesTheDirectory(@TempDir Path directory) throws IOException {
         try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 1 << 20)) {
             Path data = disk.path().resolve("data");
-            NodeIdentity.take(data, false).close();
+            NodeIdentity.take(data, false, 0).close();
             disk.fill();
 
-            assertThatThrownBy(() -> NodeIdentity.take(data, false).close())
+            assertThatThrownBy(() -> NodeIdentity.take(data, false, 0).close())
                     .hasMessageContaining(
                             "registry.data-dir: " + data + " cannot be used: " + data.resolve("node.properties"));
         }

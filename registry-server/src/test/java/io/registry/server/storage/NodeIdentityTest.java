@@ -23,12 +23,12 @@ class NodeIdentityTest {
     void theIdStaysAndTheIncarnationRises() throws IOException {
         Path directory = parent.resolve("data");
         NodeId first;
-        try (NodeIdentity node = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
             first = node.id();
             assertThat(node.incarnation()).isEqualTo(1);
         }
 
-        try (NodeIdentity again = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity again = NodeIdentity.take(directory, false, 0)) {
             assertThat(again.id()).isEqualTo(first);
             assertThat(again.incarnation()).isEqualTo(2);
         }
@@ -37,10 +37,10 @@ class NodeIdentityTest {
     @Test
     void aDirectoryInUseIsRefused() throws IOException {
         Path directory = parent.resolve("data");
-        try (NodeIdentity node = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
             assertThat(node.incarnation()).isEqualTo(1);
 
-            assertThatThrownBy(() -> NodeIdentity.take(directory, false))
+            assertThatThrownBy(() -> NodeIdentity.take(directory, false, 0))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(directory + " is in use by another process");
         }
@@ -52,7 +52,7 @@ class NodeIdentityTest {
         Files.writeString(parent.resolve("file"), "");
         Path directory = parent.resolve(name);
 
-        assertThatThrownBy(() -> NodeIdentity.take(directory, false))
+        assertThatThrownBy(() -> NodeIdentity.take(directory, false, 0))
                 .isInstanceOf(IOException.class)
                 .hasMessage(
                         "registry.data-dir: " + directory + " cannot be used: " + parent.resolve("file")
@@ -64,13 +64,13 @@ class NodeIdentityTest {
     void aMarkBeforeTheIdMakesNoOtherNode() throws IOException {
         Path directory = parent.resolve("data");
         NodeId first;
-        try (NodeIdentity node = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
             first = node.id();
         }
         Path file = directory.resolve("node.properties");
         Files.writeString(file, "\ufeff" + Files.readString(file));
 
-        try (NodeIdentity again = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity again = NodeIdentity.take(directory, false, 0)) {
             assertThat(again.id()).isEqualTo(first);
         }
     }
@@ -78,10 +78,10 @@ class NodeIdentityTest {
     @Test
     void aRenamedDirectoryIsTheSame() throws IOException {
         Path directory = parent.resolve("data");
-        NodeIdentity.take(directory, false).close();
+        NodeIdentity.take(directory, false, 0).close();
         Path renamed = Files.move(directory, parent.resolve("renamed"));
 
-        try (NodeIdentity node = NodeIdentity.take(renamed, false)) {
+        try (NodeIdentity node = NodeIdentity.take(renamed, false, 0)) {
             assertThat(node.incarnation()).isEqualTo(2);
         }
     }
@@ -90,7 +90,7 @@ class NodeIdentityTest {
     void aCopyIsRefusedUntilAnOperatorConfirmsThatItWasMoved() throws IOException {
         Path directory = parent.resolve("data");
         NodeId id;
-        try (NodeIdentity node = NodeIdentity.take(directory, false)) {
+        try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
             id = node.id();
         }
         Path copy = Files.createDirectory(parent.resolve("copy"));
@@ -98,14 +98,14 @@ class NodeIdentityTest {
             Files.copy(directory.resolve(file), copy.resolve(file));
         }
 
-        assertThatThrownBy(() -> NodeIdentity.take(copy, false))
+        assertThatThrownBy(() -> NodeIdentity.take(copy, false, 0))
                 .isInstanceOf(IOException.class)
                 .hasMessage("registry.data-dir: " + copy + " is a copy (expected: the directory itself; where the"
                         + " original is used no more, start once with --registry.data-dir-moved=true)");
-        try (NodeIdentity moved = NodeIdentity.take(copy, true)) {
+        try (NodeIdentity moved = NodeIdentity.take(copy, true, 0)) {
             assertThat(moved.id()).isEqualTo(id);
         }
-        try (NodeIdentity known = NodeIdentity.take(copy, false)) {
+        try (NodeIdentity known = NodeIdentity.take(copy, false, 0)) {
             assertThat(known.id()).isEqualTo(id);
         }
     }
@@ -118,7 +118,7 @@ class NodeIdentityTest {
         assumeTrue(locked.toFile().setReadOnly() && !Files.isWritable(locked), "permissions do not bind this user");
         Path directory = parent.resolve(configured);
 
-        assertThatThrownBy(() -> NodeIdentity.take(directory, false))
+        assertThatThrownBy(() -> NodeIdentity.take(directory, false, 0))
                 .isInstanceOf(IOException.class)
                 .hasMessage("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
                         + ": permission denied (expected: a directory that the user of this process may write;"

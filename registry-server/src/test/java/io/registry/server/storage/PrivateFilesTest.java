@@ -35,7 +35,7 @@ class PrivateFilesTest {
     void aDirectoryOfThisNodeAloneIsClosedWithAllThatIsInIt() throws IOException {
         Files.writeString(data.resolve("cluster.conf"), "10.0.0.1:8848\n");
 
-        NodeIdentity.take(data, false).close();
+        NodeIdentity.take(data, false, 0).close();
 
         assertThat(rights(data)).isEqualTo("rwx------");
         assertThat(rights(data.resolve("lock"))).isEqualTo("rw-------");
@@ -49,7 +49,7 @@ class PrivateFilesTest {
     void aSharedDirectoryStaysOpenAndTheNodesFilesArePrivate() throws IOException {
         Path other = open(Files.writeString(data.resolve("page.html"), "for all"), "rw-r--r--");
 
-        NodeIdentity.take(data, false).close();
+        NodeIdentity.take(data, false, 0).close();
 
         assertThat(rights(data)).isEqualTo("rwxr-xr-x");
         assertThat(rights(other)).isEqualTo("rw-r--r--");
@@ -61,7 +61,7 @@ class PrivateFilesTest {
     void aDirectoryThatIsGivenToAGroupStaysTheGroups() throws IOException {
         Files.setAttribute(data, "unix:mode", 02775);
 
-        NodeIdentity.take(data, false).close();
+        NodeIdentity.take(data, false, 0).close();
 
         assertThat((int) Files.getAttribute(data, "unix:mode") & 07777).isEqualTo(02770);
     }

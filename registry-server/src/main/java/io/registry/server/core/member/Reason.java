@@ -55,8 +55,14 @@ public enum Reason {
             "Look at the disk and at what it is mounted from; then start the member again."),
     SUPERSEDED(
             Kind.STATE_STALE,
-            "Another cluster has taken the place of that of {subject}, so it sends its clients away.",
+            "Another cluster has taken the place of that of {subject}, or the other members went back to older"
+ + " disks, so it sends its clients away.",
             "Stop it. With an empty data directory it can join the other cluster."),
+    REVERTED(
+            Kind.STATE_STALE,
+            "The other members have seen a later start of {subject}, whose disk went back in time, so it sends its"
+                    + " clients away.",
+            "Check its clock, and start it again. If that does not help, start it with an empty data directory."),
     BEHIND_LEADER(
             Kind.STATE_STALE,
             "{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts"
@@ -69,8 +75,8 @@ public enum Reason {
             "Bring back a majority of the members, and the ways between their Raft ports."),
     OTHER_CLUSTER(
             Kind.OTHER_CLUSTER,
-            "{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get"
-                    + " different data.",
+            "{subject} belongs to another cluster of the same name, or has committed another log, and is refused."
+ + " Clients that call both may get different data.",
             "Stop the one whose data is outdated. With an empty data directory it can join again."),
     NO_INSTANCES(
             Kind.SERVICE_DOWN,

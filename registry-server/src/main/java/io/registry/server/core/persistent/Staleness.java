@@ -19,8 +19,10 @@ public record Staleness(Duration age, State state) {
         UNCONFIRMED,
         /** A leader exists, and this member does not catch up with it. Its clients must leave. */
         BEHIND,
-        /** Another cluster has the addresses of most members, so no leader will come. Its clients must leave too. */
-        SUPERSEDED
+        /** Most members belong to another cluster or follow another log, so no leader will come. Its clients must leave too. */
+        SUPERSEDED,
+        /** The others have seen a later start of this member, and share no instances with it. Its clients must leave too. */
+        REVERTED
     }
 
     public boolean isCurrent() {
@@ -28,6 +30,6 @@ public record Staleness(Duration age, State state) {
     }
 
     public boolean isBehind() {
-        return state == State.BEHIND || state == State.SUPERSEDED;
+        return state == State.BEHIND || state == State.SUPERSEDED || state == State.REVERTED;
     }
 }
