@@ -347,7 +347,7 @@ final class RegistryNode {
     private static NodeIdentity lockDataDirectory(RegistryProperties properties) {
         try {
             if (properties.cluster().statefulSet()) {
-                RemovedMember.reset(properties.dataDir());
+                RemovedMember.reset(properties.dataDir(), id -> properties.raftConfig(id, null).self());
             }
             return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved(), new SystemClock().wallMillis());
         } catch (IOException e) {

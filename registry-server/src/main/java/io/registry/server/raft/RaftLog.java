@@ -275,6 +275,7 @@ public final class RaftLog implements PersistentLog {
             case MEMBER -> {
                 parts.identity().check(member);
                 if (scaleDown != null) {
+                    scaleDown.dropFormerState(member, config.directory());
                     scaleDown.removeVanished(member);
                 }
                 if (!disk.hasRoom()) {

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import java.nio.file.Path;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
@@ -33,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first three members always stay. One that was removed needlessly joins again at its next start.
  *
- * <p><b>Threading</b>: {@link #removeVanished} on the log's thread; the others on the thread that stops the node.
+ * <p><b>Threading</b>: {@link #removeVanished} and {@link #dropFormerState} on the log's thread; the others
+ * on the thread that stops the node.
  */
 final class ScaleDown {
 
@@ -52,6 +54,7 @@ final class ScaleDown {
     private final LongSupplier nanos;
     private final Map<ClusterMember, Long> missingSinceNanos = new HashMap<>();
     private List<ClusterMember> membersAtStop = List.of();
+    private boolean rejoined;
     private volatile String lastRefusal = "";
 
     ScaleDown(
@@ -86,6 +89,14 @@ final class ScaleDown {
             if (now - missingSinceNanos.computeIfAbsent(member, first -> now) >= VANISHED_AFTER.toNanos()) {
                 var unused = remove(member, "its pod is gone");
             }
+        }
+    }
+
+    /** Call about once a second while this node is a member. {@code log} is the directory of its Raft log. */
+    void dropFormerState(RaftMember local, Path log) {
+        if (!rejoined && local.machine().isCaughtUp() && !membership.clusterId().isEmpty()) {
+            rejoined = true;
+            RemovedMember.rejoined(log, membership.clusterId());
         }
     }
 

@@ -148,6 +148,11 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         return new NodeId(UUID.randomUUID().toString());
     }
 
+    /** Stores this identity in another directory, which is a copy then. */
+    public void copyTo(Path other) throws IOException {
+        AtomicFile.write(other.resolve(FILE), Files.readAllBytes(directory.resolve(FILE)));
+    }
+
     /** Stores another id for the next start. */
     public void replaceId(NodeId next) throws IOException {
         write(next, reached);

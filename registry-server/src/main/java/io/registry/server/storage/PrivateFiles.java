@@ -40,7 +40,7 @@ public final class PrivateFiles {
 
     /** The entries that a node creates in its data directory. */
     private static final Pattern OURS = Pattern.compile(
-            "lock|raft|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*|.*\\.tmp");
+            "lock|raft|removed|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*|.*\\.tmp");
 
     /** The entries that a node reads at startup. */
     private static final List<String> NEEDED = List.of("raft", "cluster.properties", "ephemeral.snapshot");

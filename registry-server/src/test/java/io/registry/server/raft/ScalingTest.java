@@ -1,5 +1,7 @@
 package io.registry.server.raft;
 
+import org.apache.ratis.util.FileUtils;
+import io.registry.server.testkit.FileSearch;
 import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -147,6 +149,56 @@ class ScalingTest {
         assertThat(members(0)).isEqualTo(before);
     }
 
+    @Test
+    void podsThatStopInTurnKeepTheirStateUntilTheyHaveRejoined() throws IOException {
+        stopFiveInTurn();
+
+        launch(2);
+        launch(3);
+
+        assertThat(FileSearch.holding("orders", volumes.resolve("3/removed"))).isNotEmpty();
+        start(1);
+        assertThat(pod(3).fixture().started).succeedsWithin(SOON);
+        assertThat(pod(3).fixture().instances()).isEqualTo(writes);
+        Await.until("the former state is deleted", SOON, () -> !Files.exists(volumes.resolve("3/removed")));
+    }
+
+    @Test
+    @Tag("long")
+    void theStateOfARemovedPodOutlastsTheLossOfAllOtherVolumes() throws IOException {
+        stopFiveInTurn();
+        for (String lost : List.of("0", "1", "2", "4")) {
+            FileUtils.deleteFully(volumes.resolve(lost));
+        }
+        start(0, 1, 2, 3, 4);
+        Await.until("a new cluster", SOON, () -> !log(3).membership().clusterId().isEmpty());
+        pod(3).fixture().insist(LogFixture.text("new", 1, 1));
+        stopAll();
+
+        Path aside = Files.move(volumes.resolve("3/removed"), volumes.resolve("aside"));
+        try (NodeIdentity identity = NodeIdentity.inspect(aside)) {
+            var id = NodeIdentity.newId();
+            ForcedCluster.read(aside.resolve("raft"), identity.id()).force(id);
+            identity.replaceId(id);
+        }
+        FileUtils.deleteFully(volumes.resolve("3"));
+        Files.move(aside, volumes.resolve("3"));
+        start(3);
+
+        assertThat(pod(3).fixture().instances()).isEqualTo(writes);
+    }
+
+    private void stopFiveInTurn() {
+        scale(5);
+        awaitMembers(5);
+        Await.until("a cluster id", SOON, () -> !log(3).membership().clusterId().isEmpty());
+        terminate(4);
+        awaitSilent();
+        terminate(3);
+        awaitMembers(3);
+        IntStream.of(2, 1, 0).forEach(this::terminate);
+    }
+
     private void scale(int wanted) {
         int before = replicas;
         terminate(IntStream.range(wanted, before).filter(pods::containsKey).toArray());
@@ -193,7 +245,7 @@ class ScalingTest {
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(ordinal));
         var group = new GroupConfig(new HeadlessService(), 0, listen, GroupFixture.SECRET, null, true);
         try {
-            RemovedMember.reset(data);
+            RemovedMember.reset(data, id -> new ClusterMember(id, address, address, address));
             NodeIdentity identity = NodeIdentity.take(data, false, 0);
             var self = new ClusterMember(identity.id(), address, address, address);
             var config = new RaftConfig(data.resolve("raft"), "test", self, 0, 20_000, group);
