@@ -1,5 +1,9 @@
 package io.registry.server.boot;
 
+import io.registry.server.core.event.Failures;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import io.registry.server.feature.Threads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,11 +36,11 @@ final class NodeThreads implements Threads {
     private final ThreadPoolExecutor stopping;
 
     NodeThreads() {
-        this.loop = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "registry-loop"));
+        this.loop = new Scheduler(1, task -> new Thread(task, "registry-loop"));
         this.loop.setRemoveOnCancelPolicy(true);
         this.loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.disk = Executors.newSingleThreadExecutor(task -> new Thread(task, "registry-disk"));
-        this.audit = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "registry-audit"));
+        this.audit = new Scheduler(1, task -> new Thread(task, "registry-audit"));
         this.audit.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         this.log = new ThreadPoolExecutor(
                 1, 1, 5, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> new Thread(task, "registry-log"));
@@ -82,8 +86,30 @@ final class NodeThreads implements Threads {
 
     @Override
     public ScheduledExecutorService scheduler(String name, int threads) {
-        return disposable(
-                new ScheduledThreadPoolExecutor(threads, daemon(name), new ThreadPoolExecutor.DiscardPolicy()));
+        Scheduler scheduler = new Scheduler(threads, daemon(name));
+        scheduler.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return disposable(scheduler);
+    }
+
+    /** Its superclass keeps what a task throws in a future that nobody reads. */
+    private static final class Scheduler extends ScheduledThreadPoolExecutor {
+
+        Scheduler(int threads, ThreadFactory factory) {
+            super(threads, factory);
+        }
+
+        @Override
+        protected void afterExecute(Runnable task, @Nullable Throwable unused) {
+            if (task instanceof Future<?> future && future.isDone() && !future.isCancelled()) {
+                try {
+                    future.get();
+                } catch (ExecutionException e) {
+                    Failures.escalate(e);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
     }
 
     private <E extends ThreadPoolExecutor> E disposable(E executor) {

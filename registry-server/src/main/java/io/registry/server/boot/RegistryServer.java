@@ -87,7 +87,9 @@ public class RegistryServer {
         }
         usePreparedBeans();
         try {
-            ConfigurableApplicationContext context = start(args);
+            SpringApplication application = application(args);
+            application.addInitializers(starting -> FatalErrors.install());
+            ConfigurableApplicationContext context = application.run(args);
             RegistryProperties properties = context.getBean(RegistryNode.class).properties();
             if (properties.rehearsal()) {
                 train(context, properties);
@@ -103,10 +105,14 @@ public class RegistryServer {
 
     /** Starts a node in this JVM and returns when it serves clients. Closing the result stops the node. */
     public static ConfigurableApplicationContext start(String... args) {
+        return application(args).run(args);
+    }
+
+    private static SpringApplication application(String[] args) {
         SpringApplication application = new SpringApplication(RegistryServer.class);
         application.setDefaultProperties(SpringSettings.defaults());
         application.addListeners(new StartCheck(args));
-        return application.run(args);
+        return application;
     }
 
     private static void train(ConfigurableApplicationContext context, RegistryProperties properties) {

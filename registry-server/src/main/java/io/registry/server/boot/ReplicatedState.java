@@ -103,8 +103,6 @@ final class ReplicatedState {
         SystemClock clock = base.clock();
         LimitSettings limits = properties.limits();
         RegistryLoop loop = new RegistryLoop(threads.loop(), limits.loopQueue());
-        // Like ExitOnOutOfMemoryError: a supervisor restarts a dead process, but not a half-alive one.
-        loop.onEnd(() -> Runtime.getRuntime().halt(3));
         LocalState local = LocalState.over(loop, clock, properties.massLoss());
 
         // Raft also defines the membership.

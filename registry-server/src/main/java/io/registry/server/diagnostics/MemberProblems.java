@@ -1,5 +1,9 @@
 package io.registry.server.diagnostics;
 
+import java.util.HashSet;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.registry.distro.DistroStatus;
 import io.registry.distro.member.Member;
 import io.registry.distro.model.NodeId;
@@ -15,6 +19,8 @@ import java.util.function.Supplier;
 /** Reports replication problems between this node and the other members. On the loop. */
 public final class MemberProblems implements ProblemSource {
 
+    private static final Logger LOG = LoggerFactory.getLogger(MemberProblems.class);
+
     /** Shorter differences are normal: replication repairs them within seconds. */
     private static final Duration DIFFERENCE_MAX = Duration.ofSeconds(30);
 
@@ -23,6 +29,7 @@ public final class MemberProblems implements ProblemSource {
     private final Supplier<DistroStatus> replication;
     private final Membership membership;
     private final DistroClock clock;
+    private final Set<NodeId> diverged = new HashSet<>();
 
     public MemberProblems(Supplier<DistroStatus> replication, Membership membership, DistroClock clock) {
         this.replication = replication;
@@ -51,6 +58,7 @@ public final class MemberProblems implements ProblemSource {
     private void between(DistroStatus.Peer peer, Consumer<Problem> found) {
         Member member = peer.member();
         String address = address(member.id());
+        logDivergence(peer, address);
         if (!member.up()) {
             found.accept(Reason.UNREACHABLE.warning(address).since(clock.wallMillis() - member.silentMillis()));
             return;
@@ -65,6 +73,22 @@ public final class MemberProblems implements ProblemSource {
         }
         if (peer.setAside() > 0) {
             found.accept(Reason.RECORDS_SET_ASIDE.warning(address, Map.of("count", peer.setAside())));
+        }
+    }
+
+    private void logDivergence(DistroStatus.Peer peer, String address) {
+        Member member = peer.member();
+        long millis = member.up()
+                ? Math.max(peer.differingMillis(), peer.waiting() > 0 ? peer.lagMillis() : 0)
+                : member.silentMillis();
+        if (millis > DIFFERENCE_MAX.toMillis()) {
+            if (diverged.add(member.id())) {
+                LOG.warn(
+                        "replication does not converge, so members may serve different lists: member={} up={} seconds={}",
+                        address, member.up(), millis / 1000);
+            }
+        } else if (member.up() && peer.differing() == 0 && diverged.remove(member.id())) {
+            LOG.info("replication has converged again: member={}", address);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.peer;
 
+import io.registry.server.core.event.Failures;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Codec;
@@ -118,6 +119,8 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        // gRPC turns whatever a listener throws into a status.
+        Failures.escalate(status.getCause());
         thread.run(() -> {
             if (!closed) {
                 close();

@@ -1,5 +1,7 @@
 package io.registry.server.peer;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -15,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threading</b>: any thread. Tasks submitted after {@link #close} are dropped.
  */
 public final class PeerThread implements Executor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerThread.class);
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -55,7 +59,11 @@ public final class PeerThread implements Executor {
 
     /** Schedules a task. Call on this thread only. */
     public Future<?> after(Duration delay, Runnable task) {
-        return loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(done -> {
+            if (!done.isSuccess() && !done.isCancelled()) {
+                LOG.error("a timer of the peer thread failed", done.cause());
+            }
+        });
     }
 
     /** Stops the thread; returns false on timeout. */

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.event.Failures;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.SocketTls;
@@ -195,6 +196,7 @@ final class RaftPortServer implements Closeable {
             }
             return new RaftPortSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
+            Failures.escalate(e);
             String message = e.getMessage() == null ? e.toString() : e.getMessage();
             return new RaftPortSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
         }

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.event.Failures;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import java.io.IOException;
@@ -89,6 +90,7 @@ final class Refusal {
     }
 
     static Throwable root(Throwable failure) {
+        Failures.escalate(failure);
         Throwable cause = failure;
         while (!(cause instanceof UnusableLogException) && cause.getCause() != null) {
             cause = cause.getCause();

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #call} rejects commands when the queue is full. {@link #post} never rejects, because a node that drops a
  * state update diverges permanently. Callers of {@code post} must bound their own submissions.
  *
- * <p><b>Errors</b>: a turn that throws is logged and counted, its future fails, and the loop continues. After a JVM
- * error such as {@link OutOfMemoryError} the state is undefined, and the node stops.
+ * <p><b>Errors</b>: a turn that throws is logged and counted, its future fails, and the loop continues. After an
+ * {@link Error} other than a stack overflow the state is undefined, so that is {@linkplain Failures#fatal fatal}.
  *
  * <p><b>Threading</b>: any thread. A task submitted from a turn runs after that turn.
  */
@@ -54,7 +54,6 @@ public final class RegistryLoop implements DistroTimer {
     private volatile @Nullable Thread runner;
     private long commands;
     private Runnable afterTurn = () -> {};
-    private Runnable end = () -> {};
 
     /**
      * Creates the loop.
@@ -72,10 +71,6 @@ public final class RegistryLoop implements DistroTimer {
         this.afterTurn = task;
     }
 
-    /** Sets the task that stops the node after a JVM error. Call once, before the first turn. */
-    public void onEnd(Runnable task) {
-        this.end = task;
-    }
 
     /** Runs a task in its own turn. Never rejects it. */
     public void post(Runnable task) {
@@ -259,11 +254,11 @@ public final class RegistryLoop implements DistroTimer {
             // Logging can run out of memory too. Count that and keep the loop running.
             failures.increment();
         }
-        if (e instanceof VirtualMachineError && !(e instanceof StackOverflowError)) {
+        if (e instanceof Error error && !(e instanceof StackOverflowError)) {
             try {
-                end.run();
+                Failures.fatal(error);
             } catch (RuntimeException | Error stopFailure) {
-                // The next JVM error retries the shutdown.
+                // The next error retries the shutdown.
                 failures.increment();
             }
         }

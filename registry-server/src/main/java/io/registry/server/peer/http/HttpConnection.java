@@ -1,5 +1,6 @@
 package io.registry.server.peer.http;
 
+import io.registry.server.core.event.Failures;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -241,6 +242,7 @@ final class HttpConnection {
     }
 
     private static String text(@Nullable Throwable problem) {
+        Failures.escalate(problem);
         if (problem == null) {
             return "unknown";
         }

@@ -111,15 +111,26 @@ class RegistryLoopTest {
     }
 
     @Test
-    void aNodeWhoseMemoryIsFullEndsThoughNotEvenALineCanBeWritten() {
-        AtomicInteger ends = new AtomicInteger();
-        loop.onEnd(ends::incrementAndGet);
-
-        loop.post(() -> {
-            throw new FullHeap();
+    void anErrorIsFatalEvenIfNotALineCanBeWritten() throws InterruptedException {
+        List<Class<?>> fatal = new ArrayList<>();
+        ThreadGroup process = new ThreadGroup("process") {
+            @Override
+            public void uncaughtException(Thread thread, Throwable error) {
+                fatal.add(error.getClass());
+            }
+        };
+        Thread caller = new Thread(process, () -> {
+            for (Error error : List.of(new FullHeap(), new StackOverflowError(), new NoClassDefFoundError())) {
+                loop.post(() -> {
+                    throw error;
+                });
+            }
         });
 
-        assertThat(ends).hasValue(1);
+        caller.start();
+        caller.join();
+
+        assertThat(fatal).containsExactly(FullHeap.class, NoClassDefFoundError.class);
         assertThat(loop.call(() -> "next").join()).isEqualTo("next");
     }
 
