@@ -37,16 +37,31 @@ final class DataDirectories {
 
     /** Replaces the member's disk with an empty one; returns the old one, as after a life longer than any test. */
     static Path takeOut(TestServer member) {
-        Path disk = member.dataDirectory().resolveSibling("old-disk");
+        Path disk = copy(member, "old-disk");
         try {
-            FileSystemUtils.copyRecursively(member.dataDirectory(), disk);
-            // It stands for the disk itself, not for a copy.
-            replace(disk.resolve("node.properties"), "(?m)^place=.*$", "");
             replace(disk.resolve("cluster.properties"), "(?m)^index=.*$", "index=100000000");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         empty(member);
+        return disk;
+    }
+
+    /** Returns a snapshot of the member's disk, which replaces the one before. */
+    static Path snapshot(TestServer member) {
+        return copy(member, "snapshot");
+    }
+
+    private static Path copy(TestServer member, String name) {
+        Path disk = member.dataDirectory().resolveSibling(name);
+        try {
+            FileSystemUtils.deleteRecursively(disk);
+            FileSystemUtils.copyRecursively(member.dataDirectory(), disk);
+            // It stands for the disk itself, not for a copy.
+            replace(disk.resolve("node.properties"), "(?m)^place=.*$", "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return disk;
     }
 

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
  * and each writer's choices, but not the timing.
  *
  * <p>The faults delay, freeze, kill, add and remove members, fill their disks, delete a log, bring back the disk of an
- * earlier cluster, and send texts of a megabyte. A failure prints the history that no order explains. To cover another
+ * earlier cluster, revert disks to snapshots, and send texts of a megabyte.
+ * A failure prints the history that no order explains. To cover another
  * kind of persistent data, add a constant to {@code Stored}.
  */
 class PersistentFaultIT {
@@ -39,6 +40,12 @@ class PersistentFaultIT {
                         new Step(Kind.LARGE_TEXTS, false, 2),
                         new Step(Kind.KILL, true, 0),
                         new Step(Kind.KILL_ALL, false, 0)));
+    }
+
+    @Test
+    @Tag("long")
+    void writesAreLinearizableWithRevertedDisks() {
+        run(2, List.of(new Step(Kind.REVERTED_DISK, true, 0)));
     }
 
     @Test

@@ -46,7 +46,9 @@ final class PersistentFaults implements AutoCloseable {
         /** The member must not start without its log, and rejoins with an empty data directory. */
         LOST_LOG,
         /** A member starts with a disk of the cluster that had these addresses before, and the leader hangs. */
-        OLD_DISK
+        OLD_DISK,
+        /** A member goes back to a snapshot of its disk that is two starts old. */
+        REVERTED_DISK
     }
 
     /**
@@ -104,6 +106,9 @@ final class PersistentFaults implements AutoCloseable {
         try {
             if (steps.stream().anyMatch(step -> step.kind() == Kind.OLD_DISK)) {
                 rebuild();
+            }
+            if (steps.stream().anyMatch(step -> step.kind() == Kind.REVERTED_DISK)) {
+                revertMajority();
             }
             settle();
             writers.start();
@@ -168,6 +173,7 @@ final class PersistentFaults implements AutoCloseable {
             case KILL_ALL -> cluster.nodes().forEach(this::kill);
             case LOST_LOG -> loseLog(victim);
             case OLD_DISK -> bringBackOldDisk(victim, time);
+            case REVERTED_DISK -> revertDisk(victim);
             case FULL_DISK -> fillDisk(victim, time);
             case LARGE_TEXTS -> {
                 kill(follower);
@@ -219,6 +225,50 @@ final class PersistentFaults implements AutoCloseable {
         writers.awaitWrite(member.address());
         host.kill();
         DataDirectories.empty(host);
+    }
+
+    private void revertDisk(TestServer member) {
+        kill(member);
+        Path snapshot = DataDirectories.snapshot(member);
+        for (int starts = 0; starts < 2; starts++) {
+            member.restart();
+            writers.awaitWrite(member.address());
+            member.kill();
+        }
+        // What the member has acknowledged must be on a majority without it.
+        addresses(without(member)).forEach(writers::awaitWrite);
+        DataDirectories.putIn(snapshot, member);
+    }
+
+    /** Most members go back to snapshots, and the rest returns later. Comes before the writers, whose history it would undo. */
+    private void revertMajority() {
+        settle();
+        now = "after most disks were reverted";
+        TestServer missed = cluster.node(0);
+        List<TestServer> others = without(missed);
+        cluster.nodes().forEach(this::kill);
+        List<Path> snapshots = others.stream().map(DataDirectories::snapshot).toList();
+        cluster.heal();
+        publish(missed, "abandoned");
+        cluster.nodes().forEach(TestServer::kill);
+        for (int i = 0; i < others.size(); i++) {
+            DataDirectories.putIn(snapshots.get(i), others.get(i));
+            others.get(i).launch();
+        }
+        others.forEach(TestServer::awaitReady);
+        publish(others.get(0), "kept");
+        missed.launch();
+        awaitProblem(others.get(0), "other-cluster", missed);
+        awaitProblem(missed, "state-stale", missed);
+        if (missed.isReady()) {
+            violations.add(now + ": " + missed.address() + " is ready with the abandoned log");
+        }
+        missed.kill();
+        DataDirectories.empty(missed);
+    }
+
+    private static void publish(TestServer member, String text) {
+        Await.until("a write", SETTLED, () -> member.http().post("/v1/cs/configs?dataId=reverted&group=G&content=" + text).statusCode() == 200);
     }
 
     private void awaitProblem(TestServer reporting, String kind, TestServer subject) {

@@ -35,6 +35,26 @@ class NodeIdentityTest {
     }
 
     @Test
+    void theIncarnationRisesWhenEitherTheDiskOrTheClockGoesBack() throws IOException {
+        Path file = Files.writeString(parent.resolve("node.properties"), "id=upgraded\nincarnation=7\n");
+        assertStart(1_800_000_000, 8, 8);
+        String saved = Files.readString(file);
+        assertStart(1_800_000_010, 1_800_000_010, 9);
+        assertStart(1_700_000_000, 1_800_000_011, 10);
+
+        Files.writeString(file, saved);
+
+        assertStart(1_800_000_030, 1_800_000_030, 9);
+    }
+
+    private void assertStart(long wallSeconds, long incarnation, long starts) throws IOException {
+        try (NodeIdentity node = NodeIdentity.take(parent, false, wallSeconds * 1000)) {
+            assertThat(node.incarnation()).isEqualTo(incarnation);
+            assertThat(node.starts()).isEqualTo(starts);
+        }
+    }
+
+    @Test
     void aDirectoryInUseIsRefused() throws IOException {
         Path directory = parent.resolve("data");
         try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
