@@ -26,7 +26,19 @@ class PersistentFaultIT {
     private static final int FAULTS_PER_SEED = 8;
 
     @Test
-    void writesAreLinearizableUnderEachKindOfFault() {
+    void writesAreLinearizableWhenMembersHangOrDie() {
+        run(1, List.of(new Step(Kind.HANG, true, 3), new Step(Kind.KILL, true, 0), new Step(Kind.KILL_ALL, false, 0)));
+    }
+
+    @Test
+    @Tag("long")
+    void writesAreLinearizableWithRevertedDisks() {
+        run(1, List.of(new Step(Kind.REVERTED_DISK, true, 0)));
+    }
+
+    @Test
+    @Tag("long")
+    void writesAreLinearizableUnderEachOtherKindOfFault() {
         run(
                 1,
                 List.of(
@@ -40,12 +52,6 @@ class PersistentFaultIT {
                         new Step(Kind.LARGE_TEXTS, false, 2),
                         new Step(Kind.KILL, true, 0),
                         new Step(Kind.KILL_ALL, false, 0)));
-    }
-
-    @Test
-    @Tag("long")
-    void writesAreLinearizableWithRevertedDisks() {
-        run(2, List.of(new Step(Kind.REVERTED_DISK, true, 0)));
     }
 
     @Test

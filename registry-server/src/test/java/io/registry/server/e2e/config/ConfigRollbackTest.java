@@ -120,6 +120,12 @@ class ConfigRollbackTest {
         data("DELETE", ENTRY, "dataId=deleted");
         assertThat(FileSearch.holding(marker, server.dataDirectory())).isNotEmpty();
         assertThat(send("DELETE", HISTORY, "dataId=a&nid=" + nid).statusCode()).isEqualTo(400);
+        data("PUT", ENTRY + "/gray", "dataId=gray&grayName=canary&percent=5&content=" + marker);
+        var refused = send("DELETE", HISTORY, "dataId=gray");
+        assertThat(refused.statusCode()).isEqualTo(409);
+        assertThat(refused.body()).contains("canary");
+        data("DELETE", ENTRY + "/gray", "dataId=gray&grayName=canary");
+        data("DELETE", HISTORY, "dataId=gray");
 
         assertThat(data("DELETE", HISTORY, "dataId=a").asInt()).isEqualTo(2);
         assertThat(data("DELETE", HISTORY, "dataId=deleted").asInt()).isEqualTo(2);
