@@ -1,5 +1,7 @@
 package io.registry.server.raft;
 
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
+import org.apache.ratis.util.IOUtils;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -183,7 +185,7 @@ final class FollowerAppender extends LogAppenderBase {
         if (!entries.isEmpty()) {
             batchEnd = last + 1;
         }
-        AppendEntriesReplyProto reply = getServerRpc().appendEntries(request);
+        AppendEntriesReplyProto reply = request.getSerializedSize() > RaftSettings.CHUNK_BYTES_MAX && getServerRpc() instanceof GroupTransport transport ? beatDuring(transport.appendBeside(request), request) : getServerRpc().appendEntries(request);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             throw deposed(reply.getTerm());
         }
@@ -204,6 +206,33 @@ final class FollowerAppender extends LogAppenderBase {
             follower.updateMatchIndex(last);
             follower.increaseNextIndex(last + 1);
             getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    /** A large entry may be under way for longer than an election timeout, after which the next leader would drop it. */
+    private AppendEntriesReplyProto beatDuring(CompletableFuture<AppendEntriesReplyProto> reply, AppendEntriesRequestProto request)
+            throws IOException {
+        // With the same call id, so that neither counts as overtaken.
+        AppendEntriesRequestProto heartbeat = request.toBuilder().clearEntries().build();
+        while (isRunning()) {
+            try {
+                return IOUtils.getFromFuture(reply, () -> "a large entry", TimeDuration.valueOf(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS));
+            } catch (TimeoutIOException underWay) {
+                beat(heartbeat);
+            }
+        }
+        throw new IOException("this member no longer leads");
+    }
+
+    private void beat(AppendEntriesRequestProto heartbeat) {
+        Timestamp sent = Timestamp.currentTime();
+        try {
+            if (getServerRpc().appendEntries(heartbeat).getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+                getFollower().updateLastRpcResponseTime();
+                getFollower().updateLastRespondedAppendEntriesSendTime(sent);
+            }
+        } catch (IOException e) {
+            LOG.debug("no answer beside a large entry: follower={}", getFollowerId(), e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.registry.server.raft;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import io.registry.server.core.member.ClusterMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,14 +40,19 @@ final class GroupTransport implements RaftServerRpc {
 
     private static final int RESPONSE_MILLIS = 3_000;
 
+    /** The buffers on the way may still hold much of a request when the wait for its response begins. */
+    private static final int BYTES_PER_EXTRA_MILLI = 1_000;
+
     private final RaftPortClients clients;
     private final InetSocketAddress own;
+    private final Executor threads;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
     private final Set<RaftPeerId> unreachable = ConcurrentHashMap.newKeySet();
     private final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
     private volatile @Nullable VoteFile vote;
 
-    GroupTransport(RaftPortClients clients, InetSocketAddress own) {
+    GroupTransport(RaftPortClients clients, InetSocketAddress own, Executor threads) {
+        this.threads = threads;
         this.clients = clients;
         this.own = own;
     }
@@ -107,6 +114,17 @@ final class GroupTransport implements RaftServerRpc {
                 call(request.getServerRequest(), RaftPortMessages.APPEND, request.toByteArray()));
     }
 
+    /** Sends a request on another thread. */
+    CompletableFuture<AppendEntriesReplyProto> appendBeside(AppendEntriesRequestProto request) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return appendEntries(request);
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        }, threads);
+    }
+
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         return InstallSnapshotReplyProto.parseFrom(
@@ -127,7 +145,7 @@ final class GroupTransport implements RaftServerRpc {
             throw new IOException("member: " + to + " (expected: one whose address is known)");
         }
         try {
-            byte[] response = clients.to(address).call(kind, request, RESPONSE_MILLIS);
+            byte[] response = clients.to(address).call(kind, request, RESPONSE_MILLIS + request.length / BYTES_PER_EXTRA_MILLI);
             if (unreachable.remove(to)) {
                 LOG.info("member answers again: address={}", address);
             }

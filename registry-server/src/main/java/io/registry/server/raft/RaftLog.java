@@ -66,6 +66,7 @@ public final class RaftLog implements PersistentLog {
     private final PersistentStore store;
     private final Consumer<PersistentChange> listener;
     private final ExecutorService blocking;
+    private final Executor peers;
     private final Executor steps;
     private final Consumer<String> unusable;
     private final DiskBudget disk;
@@ -128,6 +129,7 @@ public final class RaftLog implements PersistentLog {
         this.store = store;
         this.listener = listener;
         this.blocking = blocking;
+        this.peers = peers;
         this.steps = steps;
         this.unusable = unusable;
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
@@ -217,7 +219,7 @@ public final class RaftLog implements PersistentLog {
                 ? null
                 : new GroupTransport(
                         group.group().clients,
-                        RaftPortClients.socketAddress(config.self().raft()));
+                        RaftPortClients.socketAddress(config.self().raft()), peers);
         if (transport != null) {
             transport.addMembers(members);
         }

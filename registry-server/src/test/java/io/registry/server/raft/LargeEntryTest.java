@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.persistent.ConfigEdit;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeEntryTest {
 
     @Test
-    void theLongestTextIsForwardedReplicatedAndReadAgain(@TempDir Path directory) throws IOException {
+    void theLongestTextIsForwardedReplicatedAndReadAgainOverSlowLinks(@TempDir Path directory) throws IOException {
         ConfigKey key = new ConfigKey("", "g", "large");
         ConfigEdit edit = new ConfigEdit("x".repeat(10 << 20), "md5", null, "", null, "", null, null);
         try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
@@ -32,8 +33,18 @@ class LargeEntryTest {
                     .findFirst()
                     .orElseThrow();
 
-            follower.fixture()
-                    .insist(new PersistentCommand.PublishConfig(key, edit, null, new Stamp("", "", 1, 1, 30, 0)));
+            var command = new PersistentCommand.PublishConfig(key, edit, null, new Stamp("", "", 1, 1, 30, 0));
+            // Each hop takes two election timeouts, so the caller gets no answer in time.
+            nodes.forEach(node -> node.proxy.throttle(2_500_000));
+            AtomicLong proposedInTerm = new AtomicLong();
+            Await.until("committed", GroupFixture.SOON, () -> {
+                // Only an election loses it. A copy after each timeout would queue up faster than they are sent.
+                long term = follower.log().member().machine().getLastAppliedTermIndex().getTerm();
+                if (proposedInTerm.getAndSet(term) != term) {
+                    var unused = follower.log().propose(command);
+                }
+                return follower.fixture().state().configuration().containsKey(key);
+            });
             follower.stop();
             follower.launch();
             follower.awaitStarted();

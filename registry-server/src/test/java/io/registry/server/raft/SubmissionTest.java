@@ -164,7 +164,7 @@ class SubmissionTest {
         GroupMembership membership = new GroupMembership(config, loop);
         Group group = new Group(config, several, membership, System::nanoTime);
         opened.push(group);
-        GroupTransport transport = new GroupTransport(group.clients, address);
+        GroupTransport transport = new GroupTransport(group.clients, address, Runnable::run);
         transport.addMembers(all);
         StoreStateMachine machine = new StoreStateMachine(
                 config,

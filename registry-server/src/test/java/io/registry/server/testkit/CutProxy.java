@@ -40,6 +40,7 @@ public final class CutProxy implements AutoCloseable {
     private final LongAdder answered = new LongAdder();
     private volatile State state = State.PASSING;
     private volatile long delayMillis;
+    private volatile long bytesPerSecond = Long.MAX_VALUE;
 
     private CutProxy(int port, InetAddress serverHost, @Nullable InetAddress source) {
         this.source = source;
@@ -120,6 +121,11 @@ public final class CutProxy implements AutoCloseable {
         delayMillis = time.toMillis();
     }
 
+    /** Limits what each connection carries in either direction. */
+    public void throttle(long newBytesPerSecond) {
+        bytesPerSecond = newBytesPerSecond;
+    }
+
     /** Passes everything on again; what was held back by {@link #silence()} arrives late. */
     public void restore() {
         become(State.PASSING);
@@ -191,7 +197,7 @@ public final class CutProxy implements AutoCloseable {
             boolean continued = false;
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 // The rest of a long piece has waited with its beginning: a delay does not narrow the link.
-                awaitPassing(fromServer, continued ? 0 : delayMillis);
+                awaitPassing(fromServer, (continued ? 0 : delayMillis) + n * 1000L / bytesPerSecond);
                 continued = n == buffer.length;
                 out.write(buffer, 0, n);
                 if (fromServer) {
