@@ -52,8 +52,13 @@ export default {
   'advice.cannot-write': 'Make room on the disk, or mend it.',
   'text.disk-hangs': 'The disk of {subject} does not answer. Writes may not be stored.',
   'advice.disk-hangs': 'Look at the disk and at what it is mounted from; then start the member again.',
-  'text.superseded': 'Another cluster has taken the place of that of {subject}, so it sends its clients away.',
+  'text.superseded':
+    'Another cluster has taken the place of that of {subject}, or the other members went back to older disks, so it sends its clients away.',
   'advice.superseded': 'Stop it. With an empty data directory it can join the other cluster.',
+  'text.reverted':
+    'The other members have seen a later start of {subject}, whose disk went back in time, so it sends its clients away.',
+  'advice.reverted':
+    'Check its clock, and start it again. If that does not help, start it with an empty data directory.',
   'text.behind-leader':
     '{subject} does not catch up with the leader, so it sends its clients away. Its configuration, accounts and persistent instances may be {seconds} s old.',
   'advice.behind-leader': 'Look at its disk, its log, and the way from the leader to its Raft port.',
@@ -61,7 +66,7 @@ export default {
     '{subject} reaches no leader. Its configuration, accounts and persistent instances may be {seconds} s old.',
   'advice.no-leader': 'Bring back a majority of the members, and the ways between their Raft ports.',
   'text.other-cluster':
-    '{subject} belongs to another cluster of the same name, and is refused. Clients that call both may get different data.',
+    '{subject} belongs to another cluster of the same name, or has committed another log, and is refused. Clients that call both may get different data.',
   'advice.other-cluster': 'Stop the one whose data is outdated. With an empty data directory it can join again.',
   'text.no-instances': '{service} has lost all its instances. Subscriptions: {count}.',
   'advice.no-instances':

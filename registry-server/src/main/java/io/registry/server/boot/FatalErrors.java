@@ -41,7 +41,8 @@ final class FatalErrors extends TurboFilter implements Thread.UncaughtExceptionH
             @Nullable String format,
             @Nullable Object @Nullable [] arguments,
             @Nullable Throwable thrown) {
-        Object last = thrown != null || arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
+        Object last =
+                thrown != null || arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
         // Below that level, libraries report the optional classes that they have looked for.
         if (last instanceof Throwable failure
                 && (level.isGreaterOrEqual(Level.WARN) || logger.getName().startsWith("io.registry."))) {

@@ -347,7 +347,9 @@ final class RegistryNode {
     private static NodeIdentity lockDataDirectory(RegistryProperties properties) {
         try {
             if (properties.cluster().statefulSet()) {
-                RemovedMember.reset(properties.dataDir(), id -> properties.raftConfig(id, null).self());
+                RemovedMember.reset(
+                        properties.dataDir(),
+                        id -> properties.raftConfig(id, null).self());
             }
             return NodeIdentity.take(properties.dataDir(), properties.dataDirMoved(), new SystemClock().wallMillis());
         } catch (IOException e) {

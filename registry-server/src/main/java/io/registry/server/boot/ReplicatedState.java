@@ -1,6 +1,5 @@
 package io.registry.server.boot;
 
-import io.registry.server.core.persistent.Staleness;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.message.DistroMessage;
@@ -23,6 +22,7 @@ import io.registry.server.core.persistent.BoundedLog;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.Staleness;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.service.EmptyServiceSweep;
 import io.registry.server.core.service.OverrideWatch;

@@ -1,9 +1,5 @@
 package io.registry.server.diagnostics;
 
-import java.util.HashSet;
-import java.util.Set;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.registry.distro.DistroStatus;
 import io.registry.distro.member.Member;
 import io.registry.distro.model.NodeId;
@@ -12,9 +8,13 @@ import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reports replication problems between this node and the other members. On the loop. */
 public final class MemberProblems implements ProblemSource {
@@ -85,7 +85,9 @@ public final class MemberProblems implements ProblemSource {
             if (diverged.add(member.id())) {
                 LOG.warn(
                         "replication does not converge, so members may serve different lists: member={} up={} seconds={}",
-                        address, member.up(), millis / 1000);
+                        address,
+                        member.up(),
+                        millis / 1000);
             }
         } else if (member.up() && peer.differing() == 0 && diverged.remove(member.id())) {
             LOG.info("replication has converged again: member={}", address);

@@ -1,6 +1,5 @@
 package io.registry.server.peer;
 
-import io.registry.server.core.event.Failures;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Codec;
@@ -12,6 +11,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.registry.server.core.event.Failures;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

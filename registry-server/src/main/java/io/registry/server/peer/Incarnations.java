@@ -18,8 +18,8 @@ final class Incarnations {
     void see(NodeId node, long incarnation) throws RefusedException {
         long seen = highest.getOrDefault(node, Long.MIN_VALUE);
         if (incarnation < seen) {
-            throw new RefusedException(refusalOf(node, incarnation) + seen
-                    + "; an older copy of its data directory was started)");
+            throw new RefusedException(
+                    refusalOf(node, incarnation) + seen + "; an older copy of its data directory was started)");
         }
         highest.put(node, incarnation);
     }

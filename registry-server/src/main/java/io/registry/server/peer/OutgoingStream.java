@@ -234,7 +234,8 @@ final class OutgoingStream {
             return;
         }
         current = null;
-        outdated = cause.contains(Incarnations.refusalOf(port.config().self(), port.config().incarnation()));
+        outdated = cause.contains(
+                Incarnations.refusalOf(port.config().self(), port.config().incarnation()));
         boolean wasUp = attempt.session != null;
         counters.up(false);
         counters.failures.increment();

@@ -1,7 +1,5 @@
 package io.registry.server.peer;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -9,6 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The thread that does the I/O of all links and owns their state. It is separate from the SDK port's threads, so that

@@ -1,12 +1,12 @@
 package io.registry.server.raft;
 
-import java.util.Arrays;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Checks that the local disk has room for a command: on the member that is called, and again on the leader.

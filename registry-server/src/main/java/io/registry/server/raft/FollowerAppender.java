@@ -1,7 +1,5 @@
 package io.registry.server.raft;
 
-import org.apache.ratis.protocol.exceptions.TimeoutIOException;
-import org.apache.ratis.util.IOUtils;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -26,6 +25,7 @@ import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -185,7 +185,10 @@ final class FollowerAppender extends LogAppenderBase {
         if (!entries.isEmpty()) {
             batchEnd = last + 1;
         }
-        AppendEntriesReplyProto reply = request.getSerializedSize() > RaftSettings.CHUNK_BYTES_MAX && getServerRpc() instanceof GroupTransport transport ? beatDuring(transport.appendBeside(request), request) : getServerRpc().appendEntries(request);
+        AppendEntriesReplyProto reply = request.getSerializedSize() > RaftSettings.CHUNK_BYTES_MAX
+                        && getServerRpc() instanceof GroupTransport transport
+                ? beatDuring(transport.appendBeside(request), request)
+                : getServerRpc().appendEntries(request);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             throw deposed(reply.getTerm());
         }
@@ -201,7 +204,10 @@ final class FollowerAppender extends LogAppenderBase {
                     ? RaftLog.INVALID_LOG_INDEX
                     : entries.get(0).getIndex();
             // Ratis would not go back before an acknowledged entry, but a follower on an older disk has lost those.
-            follower.setNextIndex(reply.getNextIndex() <= follower.getMatchIndex() ? reply.getNextIndex() : getNextIndexForInconsistency(first, reply.getNextIndex()));
+            follower.setNextIndex(
+                    reply.getNextIndex() <= follower.getMatchIndex()
+                            ? reply.getNextIndex()
+                            : getNextIndexForInconsistency(first, reply.getNextIndex()));
         } else if (!entries.isEmpty()) {
             follower.updateMatchIndex(last);
             follower.increaseNextIndex(last + 1);
@@ -210,13 +216,14 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     /** A large entry may be under way for longer than an election timeout, after which the next leader would drop it. */
-    private AppendEntriesReplyProto beatDuring(CompletableFuture<AppendEntriesReplyProto> reply, AppendEntriesRequestProto request)
-            throws IOException {
+    private AppendEntriesReplyProto beatDuring(
+            CompletableFuture<AppendEntriesReplyProto> reply, AppendEntriesRequestProto request) throws IOException {
         // With the same call id, so that neither counts as overtaken.
         AppendEntriesRequestProto heartbeat = request.toBuilder().clearEntries().build();
         while (isRunning()) {
             try {
-                return IOUtils.getFromFuture(reply, () -> "a large entry", TimeDuration.valueOf(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS));
+                return IOUtils.getFromFuture(
+                        reply, () -> "a large entry", TimeDuration.valueOf(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS));
             } catch (TimeoutIOException underWay) {
                 beat(heartbeat);
             }
@@ -227,7 +234,8 @@ final class FollowerAppender extends LogAppenderBase {
     private void beat(AppendEntriesRequestProto heartbeat) {
         Timestamp sent = Timestamp.currentTime();
         try {
-            if (getServerRpc().appendEntries(heartbeat).getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+            if (getServerRpc().appendEntries(heartbeat).getResult()
+                    != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
                 getFollower().updateLastRpcResponseTime();
                 getFollower().updateLastRespondedAppendEntriesSendTime(sent);
             }

@@ -1,17 +1,16 @@
 package io.registry.server.raft;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import io.registry.server.core.member.ClusterMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -116,13 +115,15 @@ final class GroupTransport implements RaftServerRpc {
 
     /** Sends a request on another thread. */
     CompletableFuture<AppendEntriesReplyProto> appendBeside(AppendEntriesRequestProto request) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return appendEntries(request);
-            } catch (IOException e) {
-                throw new CompletionException(e);
-            }
-        }, threads);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return appendEntries(request);
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                threads);
     }
 
     @Override
@@ -145,7 +146,8 @@ final class GroupTransport implements RaftServerRpc {
             throw new IOException("member: " + to + " (expected: one whose address is known)");
         }
         try {
-            byte[] response = clients.to(address).call(kind, request, RESPONSE_MILLIS + request.length / BYTES_PER_EXTRA_MILLI);
+            byte[] response =
+                    clients.to(address).call(kind, request, RESPONSE_MILLIS + request.length / BYTES_PER_EXTRA_MILLI);
             if (unreachable.remove(to)) {
                 LOG.info("member answers again: address={}", address);
             }

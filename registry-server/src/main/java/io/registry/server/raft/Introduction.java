@@ -1,11 +1,11 @@
 package io.registry.server.raft;
 
-import org.jspecify.annotations.Nullable;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupMembership.Known;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which cluster a node belongs to. A cluster that is built anew has the name, secret and addresses of the one before, so
@@ -22,7 +22,8 @@ record Introduction(String http, String clusterId, List<NodeId> members, Lineage
         return new Introduction(
                 node.http(),
                 known.clusterId(),
-                known.members().stream().map(ClusterMember::id).toList(), lineage);
+                known.members().stream().map(ClusterMember::id).toList(),
+                lineage);
     }
 
     /** Returns whether a node that has heard an earlier introduction need not hear this one. */

@@ -1,16 +1,16 @@
 package io.registry.server.raft;
 
-import java.util.concurrent.TimeUnit;
-import io.registry.server.core.persistent.PersistentLog;
-import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.persistent.ClusterSwitches;
+import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -33,7 +33,8 @@ final class LogFiles {
     static final long OPEN = Long.MAX_VALUE;
 
     /** The first two groups hold the index of the first entry. */
-    private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_(?<open>\\d+)|(?<closed>\\d+)-(?<end>\\d+))");
+    private static final Pattern SEGMENT =
+            Pattern.compile("log_(?:inprogress_(?<open>\\d+)|(?<closed>\\d+)-(?<end>\\d+))");
 
     private static final byte[] MAGIC = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 

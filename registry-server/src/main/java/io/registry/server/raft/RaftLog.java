@@ -219,7 +219,8 @@ public final class RaftLog implements PersistentLog {
                 ? null
                 : new GroupTransport(
                         group.group().clients,
-                        RaftPortClients.socketAddress(config.self().raft()), peers);
+                        RaftPortClients.socketAddress(config.self().raft()),
+                        peers);
         if (transport != null) {
             transport.addMembers(members);
         }
@@ -271,7 +272,8 @@ public final class RaftLog implements PersistentLog {
     /** Returns false while this node is joining or looking for the leader. */
     private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
         Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
-        superseded = parts.catchUp().isAhead() || parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
+        superseded = parts.catchUp().isAhead()
+                || parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
         switch (state) {
             case BEHIND -> {}
             case MEMBER -> {

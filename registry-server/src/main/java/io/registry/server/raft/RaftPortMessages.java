@@ -166,7 +166,12 @@ final class RaftPortMessages {
                 .setClusterId(node.clusterId())
                 .addAllMember(node.members().stream().map(NodeId::value).toList())
                 .addAllTerm(node.lineage().terms().stream()
-                        .map(term -> PeerProto.Term.newBuilder().setNumber(term.number()).setFirst(term.first()).setLast(term.last()).setProposer(term.proposer()).build())
+                        .map(term -> PeerProto.Term.newBuilder()
+                                .setNumber(term.number())
+                                .setFirst(term.first())
+                                .setLast(term.last())
+                                .setProposer(term.proposer())
+                                .build())
                         .toList())
                 .build()
                 .toByteArray();
@@ -181,7 +186,11 @@ final class RaftPortMessages {
         return new Introduction(
                 node.getHttp(),
                 node.getClusterId(),
-                node.getMemberList().stream().map(NodeId::new).toList(), new Lineage(node.getTermList().stream().map(term -> new Lineage.Term(term.getNumber(), term.getFirst(), term.getLast(), term.getProposer())).toList()));
+                node.getMemberList().stream().map(NodeId::new).toList(),
+                new Lineage(node.getTermList().stream()
+                        .map(term ->
+                                new Lineage.Term(term.getNumber(), term.getFirst(), term.getLast(), term.getProposer()))
+                        .toList()));
     }
 
     static byte[] encodeEntries(List<byte[]> entries) {

@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.event.Failures;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.event.Failures;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;

@@ -1,19 +1,19 @@
 package io.registry.server.raft;
 
-import java.util.function.Function;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.file.Files;
-import io.registry.server.storage.PrivateFiles;
-import io.registry.server.storage.AtomicFile;
-import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.core.member.ClusterMember;
 import io.registry.distro.model.NodeId;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.storage.AtomicFile;
 import io.registry.server.storage.LogMark;
 import io.registry.server.storage.NodeIdentity;
+import io.registry.server.storage.PrivateFiles;
 import io.registry.server.storage.WarmRestart;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,14 +47,16 @@ public final class RemovedMember {
             Path aside = dataDir.resolve(ASIDE);
             LOG.info(
                     "this node was removed from the cluster, and joins it as a new member; its state is kept until then: formerId={} state={}",
-                    identity.id(), aside);
+                    identity.id(),
+                    aside);
             if (Files.exists(log)) {
                 FileUtils.deleteFully(aside);
                 PrivateFiles.makeDirectory(aside);
                 identity.copyTo(aside);
                 List<ClusterMember> before = new ArrayList<>(known.members());
                 before.add(self.apply(identity.id()));
-                new MembersFile(aside.resolve(RAFT)).write(new Known(known.index() - 1, before, false, known.clusterId()));
+                new MembersFile(aside.resolve(RAFT))
+                        .write(new Known(known.index() - 1, before, false, known.clusterId()));
                 Files.move(log, aside.resolve(RAFT));
                 AtomicFile.syncDirectory(aside);
             }
@@ -78,7 +80,10 @@ public final class RemovedMember {
                 LOG.warn("keeping the state of an earlier cluster; delete it if it is not needed: state={}", aside);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the state from before this node's removal was not deleted: state={} cause={}", aside, e.toString());
+            LOG.warn(
+                    "the state from before this node's removal was not deleted: state={} cause={}",
+                    aside,
+                    e.toString());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import java.nio.file.Path;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
@@ -8,6 +7,7 @@ import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.RaftPortMessages.Status;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.persistent.PersistentLog;
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.RegistryLoop;
@@ -9,6 +8,7 @@ import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import java.io.IOException;
@@ -479,7 +479,8 @@ final class StoreStateMachine extends BaseStateMachine {
         @Override
         public void purge(long index) throws IOException {
             // Ratis logs a failure, and deletes the segments with those of the next snapshot.
-            deletions = CompletableFuture.allOf(deletions, division().getRaftLog().purge(index));
+            deletions =
+                    CompletableFuture.allOf(deletions, division().getRaftLog().purge(index));
         }
 
         /**

@@ -49,7 +49,13 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     private volatile OptionalLong reached;
 
     private NodeIdentity(
-            Path directory, NodeId id, long incarnation, long starts, OptionalLong reached, FileChannel channel, FileLock lock) {
+            Path directory,
+            NodeId id,
+            long incarnation,
+            long starts,
+            OptionalLong reached,
+            FileChannel channel,
+            FileLock lock) {
         this.reached = reached;
         this.directory = directory;
         this.id = id;
@@ -93,7 +99,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
                     directory,
                     new NodeId(id),
                     number(file, properties, INCARNATION).orElse(0),
- starts(file, properties),
+                    starts(file, properties),
                     number(file, properties, LOG_INDEX),
                     channel,
                     lock);
@@ -113,7 +119,9 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
             Path file = directory.resolve(FILE);
             Properties properties = read(file);
             String id = properties.getProperty(ID, newId().value());
-            long incarnation = Math.max(number(file, properties, INCARNATION).orElse(0) + 1, properties.containsKey(STARTS) ? wallMillis / 1000 : 0);
+            long incarnation = Math.max(
+                    number(file, properties, INCARNATION).orElse(0) + 1,
+                    properties.containsKey(STARTS) ? wallMillis / 1000 : 0);
             String place = place(directory.resolve(LOCK));
             String before = properties.getProperty(PLACE, place);
             if (!before.equals(place) && !moved) {
@@ -121,7 +129,8 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
                         + " where the original is used no more, start once with --registry.data-dir-moved=true)");
             }
             OptionalLong reached = number(file, properties, LOG_INDEX);
-            NodeIdentity identity = new NodeIdentity(directory, new NodeId(id), incarnation, starts(file, properties) + 1, reached, channel, lock);
+            NodeIdentity identity = new NodeIdentity(
+                    directory, new NodeId(id), incarnation, starts(file, properties) + 1, reached, channel, lock);
             identity.write(identity.id, reached);
             PrivateFiles.closeDirectory(directory, file);
             return identity;
@@ -138,7 +147,8 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     }
 
     private void write(NodeId node, OptionalLong logIndex) throws IOException {
-        String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + STARTS + "=" + starts + "\n" + PLACE + "="
+        String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + STARTS + "=" + starts
+                + "\n" + PLACE + "="
                 + place(directory.resolve(LOCK)) + "\n"
                 + (logIndex.isPresent() ? LOG_INDEX + "=" + logIndex.getAsLong() + "\n" : "");
         AtomicFile.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));

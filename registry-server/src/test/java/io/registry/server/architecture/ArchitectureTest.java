@@ -78,8 +78,11 @@ class ArchitectureTest {
             SERVER + "auth.Secrets");
 
     /** Commands of the command line, which have no log; what is shown once and must be in no log; audit lines; a fatal error. */
-    private static final Set<String> PRINT =
-            Set.of(SERVER + "cli.shell.Terminal", SERVER + "boot.NodeAuth", SERVER + "boot.NodeDiagnostics", SERVER + "boot.FatalErrors");
+    private static final Set<String> PRINT = Set.of(
+            SERVER + "cli.shell.Terminal",
+            SERVER + "boot.NodeAuth",
+            SERVER + "boot.NodeDiagnostics",
+            SERVER + "boot.FatalErrors");
 
     private static final Set<String> READ_HEAP_SIZE = Set.of(SERVER + "settings.HeapShares");
 

@@ -268,7 +268,13 @@ final class PersistentFaults implements AutoCloseable {
     }
 
     private static void publish(TestServer member, String text) {
-        Await.until("a write", SETTLED, () -> member.http().post("/v1/cs/configs?dataId=reverted&group=G&content=" + text).statusCode() == 200);
+        Await.until(
+                "a write",
+                SETTLED,
+                () -> member.http()
+                                .post("/v1/cs/configs?dataId=reverted&group=G&content=" + text)
+                                .statusCode()
+                        == 200);
     }
 
     private void awaitProblem(TestServer reporting, String kind, TestServer subject) {

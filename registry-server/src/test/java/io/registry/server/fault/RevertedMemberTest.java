@@ -35,18 +35,34 @@ class RevertedMemberTest {
 
             member.launch();
 
-            Await.until("refused", SOON, () -> member.passesProbe("liveness")
-                    && member.http().get("/v3/admin/core/state/problems").body().contains("went back in time"));
+            Await.until(
+                    "refused",
+                    SOON,
+                    () -> member.passesProbe("liveness")
+                            && member.http()
+                                    .get("/v3/admin/core/state/problems")
+                                    .body()
+                                    .contains("went back in time"));
             try (LogCapture log = LogCapture.of(MemberProblems.class)) {
                 Await.until("the divergence is logged", SOON, () -> {
                     assertThat(member.isReady()).isFalse();
-                    return log.warnings().stream().anyMatch(line -> line.contains(cluster.node(0).address()));
+                    return log.warnings().stream()
+                            .anyMatch(line -> line.contains(cluster.node(0).address()));
                 });
             }
             member.stop();
             member.restart();
-            cluster.node(0).http().post("/v1/ns/instance?serviceName=orders&ip=127.0.1.1&port=80").ok();
-            Await.until("listed", SOON, () -> member.http().get("/v1/ns/instance/list?serviceName=orders").body().contains("127.0.1.1"));
+            cluster.node(0)
+                    .http()
+                    .post("/v1/ns/instance?serviceName=orders&ip=127.0.1.1&port=80")
+                    .ok();
+            Await.until(
+                    "listed",
+                    SOON,
+                    () -> member.http()
+                            .get("/v1/ns/instance/list?serviceName=orders")
+                            .body()
+                            .contains("127.0.1.1"));
         }
     }
 }

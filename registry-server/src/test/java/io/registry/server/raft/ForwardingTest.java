@@ -87,7 +87,8 @@ class ForwardingTest {
                 change -> {},
                 new NoOpEvents(),
                 new DiskBudget(config.directory(), 0, () -> 0));
-        GroupTransport transport = new GroupTransport(group.clients, RaftPortClients.socketAddress(self.raft()), Runnable::run);
+        GroupTransport transport =
+                new GroupTransport(group.clients, RaftPortClients.socketAddress(self.raft()), Runnable::run);
         transport.addMembers(List.of(self, other));
         member = RaftMember.open(config, machine, List.of(self, other), transport);
         threads.execute(() -> {

@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.persistent.ConfigEdit;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,11 @@ class LargeEntryTest {
             AtomicLong proposedInTerm = new AtomicLong();
             Await.until("committed", GroupFixture.SOON, () -> {
                 // Only an election loses it. A copy after each timeout would queue up faster than they are sent.
-                long term = follower.log().member().machine().getLastAppliedTermIndex().getTerm();
+                long term = follower.log()
+                        .member()
+                        .machine()
+                        .getLastAppliedTermIndex()
+                        .getTerm();
                 if (proposedInTerm.getAndSet(term) != term) {
                     var unused = follower.log().propose(command);
                 }

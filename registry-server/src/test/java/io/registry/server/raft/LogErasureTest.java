@@ -1,10 +1,10 @@
 package io.registry.server.raft;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.registry.server.core.persistent.CommandCodec;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigEdit;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -206,7 +206,8 @@ class LogErasureTest {
         try (LogFixture log = LogFixture.open(directory)) {
             leak(log);
             StoreStateMachine machine = log.log.member().machine();
-            var ratis = log.log.member().server().getDivision(machine.getGroupId()).getRaftLog();
+            var ratis =
+                    log.log.member().server().getDivision(machine.getGroupId()).getRaftLog();
             Await.until("flushed", STATED, () -> ratis.getFlushIndex() == ratis.getNextIndex() - 1);
 
             // The thread needs this monitor to finish the first write, so the second stays queued.

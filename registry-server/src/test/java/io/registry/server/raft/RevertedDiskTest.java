@@ -27,7 +27,10 @@ class RevertedDiskTest {
     void saveDisksAndGoOn(@TempDir Path directory) throws IOException {
         group = new GroupFixture(directory, 3, 0);
         for (Node node : group.start()) {
-            Await.until("a cluster id", SOON, () -> !node.log().membership().clusterId().isEmpty());
+            Await.until(
+                    "a cluster id",
+                    SOON,
+                    () -> !node.log().membership().clusterId().isEmpty());
         }
         group.nodes().forEach(Node::stop);
         for (Node node : group.nodes()) {
@@ -98,7 +101,10 @@ class RevertedDiskTest {
         assertThat(missed.fixture().accepts(LogFixture.put(999))).isFalse();
         reverted.fixture().insist(LogFixture.text("later", 1, 1));
         assertThat(reverted.fixture().instances()).isEqualTo(writes);
-        Await.until("reported", SOON, () -> nodes.stream().anyMatch(node -> node.log().strangers().contains(missed.member.http())));
+        Await.until(
+                "reported",
+                SOON,
+                () -> nodes.stream().anyMatch(node -> node.log().strangers().contains(missed.member.http())));
         return missed;
     }
 

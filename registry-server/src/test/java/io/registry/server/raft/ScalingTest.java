@@ -1,7 +1,5 @@
 package io.registry.server.raft;
 
-import org.apache.ratis.util.FileUtils;
-import io.registry.server.testkit.FileSearch;
 import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,7 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberLookup;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.FileSearch;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -171,7 +171,8 @@ class ScalingTest {
             FileUtils.deleteFully(volumes.resolve(lost));
         }
         start(0, 1, 2, 3, 4);
-        Await.until("a new cluster", SOON, () -> !log(3).membership().clusterId().isEmpty());
+        Await.until(
+                "a new cluster", SOON, () -> !log(3).membership().clusterId().isEmpty());
         pod(3).fixture().insist(LogFixture.text("new", 1, 1));
         stopAll();
 

@@ -1,6 +1,5 @@
 package io.registry.server.core.config;
 
-import io.registry.server.core.persistent.GrayRelease;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
@@ -8,6 +7,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -146,7 +146,9 @@ public final class HistoryOperator {
      */
     public CompletionStage<Integer> purge(ConfigKey key) {
         return log.whenCurrent(() -> {
-            List<String> releases = store.state().gray().of(key).all().stream().map(GrayRelease::name).toList();
+            List<String> releases = store.state().gray().of(key).all().stream()
+                    .map(GrayRelease::name)
+                    .toList();
             if (!releases.isEmpty()) {
                 throw new RegistryException(
                         ErrorCode.ILLEGAL_STATE,

@@ -1,8 +1,8 @@
 package io.registry.server.core.event;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** Looks into the failures of tasks and stages. */
 public final class Failures {
@@ -29,7 +29,10 @@ public final class Failures {
     public static void escalate(@Nullable Throwable failure) {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
-            if (cause instanceof Error error && (error instanceof LinkageError || error instanceof ServiceConfigurationError || error instanceof InternalError)) {
+            if (cause instanceof Error error
+                    && (error instanceof LinkageError
+                            || error instanceof ServiceConfigurationError
+                            || error instanceof InternalError)) {
                 fatal(error);
                 return;
             }

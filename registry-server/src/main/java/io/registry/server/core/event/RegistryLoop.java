@@ -71,7 +71,6 @@ public final class RegistryLoop implements DistroTimer {
         this.afterTurn = task;
     }
 
-
     /** Runs a task in its own turn. Never rejects it. */
     public void post(Runnable task) {
         submit(() -> {
@@ -253,6 +252,7 @@ public final class RegistryLoop implements DistroTimer {
         } catch (RuntimeException | Error logFailure) {
             // Logging can run out of memory too. Count that and keep the loop running.
             failures.increment();
+            Failures.escalate(logFailure);
         }
         if (e instanceof Error error && !(e instanceof StackOverflowError)) {
             try {

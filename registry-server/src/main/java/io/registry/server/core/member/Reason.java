@@ -56,7 +56,7 @@ public enum Reason {
     SUPERSEDED(
             Kind.STATE_STALE,
             "Another cluster has taken the place of that of {subject}, or the other members went back to older"
- + " disks, so it sends its clients away.",
+                    + " disks, so it sends its clients away.",
             "Stop it. With an empty data directory it can join the other cluster."),
     REVERTED(
             Kind.STATE_STALE,
@@ -76,7 +76,7 @@ public enum Reason {
     OTHER_CLUSTER(
             Kind.OTHER_CLUSTER,
             "{subject} belongs to another cluster of the same name, or has committed another log, and is refused."
- + " Clients that call both may get different data.",
+                    + " Clients that call both may get different data.",
             "Stop the one whose data is outdated. With an empty data directory it can join again."),
     NO_INSTANCES(
             Kind.SERVICE_DOWN,
