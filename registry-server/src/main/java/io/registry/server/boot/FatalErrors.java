@@ -59,7 +59,7 @@ final class FatalErrors extends TurboFilter implements Thread.UncaughtExceptionH
         }
         try {
             // First, because logging may need more classes or memory.
-            failure.printStackTrace();
+            failure.printStackTrace(System.err);
             LOG.error(
                     "stopping: {}{}",
                     failure.toString(),

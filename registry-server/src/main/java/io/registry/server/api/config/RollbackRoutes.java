@@ -123,8 +123,8 @@ final class RollbackRoutes {
 
     private Operation purgeOperation() {
         return Operation.of(
-                        "Erases all versions of an entry for good, and returns their number. The present text stays.",
-                        this::purge)
+                        "Erases all versions of an entry for good, and returns their number. The present text stays. Status 409 while it has gray releases.",
+                        withConflicts(this::purge))
                 .params(ConfigParams.KEY, ONE_VERSION)
                 .returns(Integer.class);
     }
