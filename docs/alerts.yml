@@ -20,7 +20,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach a majority: persistent instances and settings cannot be changed"
+          summary: "{{ $labels.instance }} does not hear from a majority of the members; the command status says what still works"
       - alert: RegistryChangesRefused
         expr: registry_problems{kind="changes-refused"} > 0
         for: 1m

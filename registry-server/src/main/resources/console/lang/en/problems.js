@@ -36,10 +36,14 @@ export default {
   'text.no-majority':
     '{subject} reaches fewer than {needed} of the {total} members, itself included. Persistent instances, settings and accounts cannot be changed.',
   'advice.no-majority': 'Start the members that are down, or repair the network between them.',
+  'text.no-replication':
+    '{subject} hears from too few members at {address}, so its lists of ephemeral instances are incomplete or outdated. Raft works: configuration, persistent instances and accounts can be changed.',
+  'advice.no-replication': 'Open {address} to the other members, and give all the same registry.distro.transport.',
   'text.loading': '{subject} is starting, and loading its state.',
   'advice.loading': 'Wait; if it lasts, read its log.',
   'text.forming': '{subject} is starting. To form the cluster it is waiting for {members}.',
-  'advice.forming': 'Start every member, with the same list of members and the same secret.',
+  'advice.forming':
+    'Start every member, with the same list of members and the same secret, and open their Raft ports to each other.',
   'text.joining': '{subject} is waiting to be added to the cluster of {members}.',
   'advice.joining': 'On a member, open Cluster and add {address}.',
   'text.removed': '{subject} is no longer a member of its cluster.',
@@ -84,7 +88,7 @@ export default {
   'text.unreachable': 'Member {subject} is unreachable. Its clients use the others.',
   'advice.unreachable': 'Start it again. If it will not come back, remove it from the cluster.',
   'text.no-report': '{subject} did not report its problems: {cause}.',
-  'advice.no-report': 'Check that it is running and reachable.',
+  'advice.no-report': 'Check that it is running, and that the cluster ports are open in both directions.',
   'text.older': '{subject} is too old to report its problems.',
   'advice.older': 'Upgrade it to the version of the others.',
   'text.records-differ': 'The ephemeral instances that {subject} owns differ on another member.',

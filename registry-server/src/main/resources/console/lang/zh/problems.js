@@ -43,7 +43,7 @@ export default {
   'text.loading': '{subject} 正在启动并加载数据。',
   'advice.loading': '请稍候；若持续较久，请查看其日志。',
   'text.forming': '{subject} 正在启动，等待 {members} 以组成集群。',
-  'advice.forming': '请使用相同的节点列表和密钥启动所有节点。',
+  'advice.forming': '请使用相同的节点列表和密钥启动所有节点，并相互开放 Raft 端口。',
   'text.joining': '{subject} 正在等待加入 {members} 所在的集群。',
   'advice.joining': '请在任一节点的“集群”页面添加 {address}。',
   'text.removed': '{subject} 已不再是集群成员。',
@@ -64,6 +64,9 @@ export default {
   'text.no-majority':
     '{total} 个节点中，{subject} 能连通的（含自身）不足 {needed} 个，无法修改持久化实例、设置和账号。',
   'advice.no-majority': '请启动已停止的节点，或修复节点间的网络。',
+  'text.no-replication':
+    '{subject} 在 {address} 上收不到多数节点的消息，其临时实例列表不完整或已过时。Raft 正常：仍可修改配置、持久化实例和账号。',
+  'advice.no-replication': '请向其他节点开放 {address}，并让所有节点使用相同的 registry.distro.transport。',
   'text.clock-behind': '{subject} 的时钟比另一节点慢 {seconds} 秒。',
   'advice.clock-behind': '请核对所有节点的时钟，并使用 NTP 校时。',
   'text.no-instances': '{service} 的实例已全部消失，仍有 {count} 个订阅。',
@@ -78,7 +81,7 @@ export default {
   'text.unreachable': '{subject} 不可达，其客户端已改用其他节点。',
   'advice.unreachable': '请重新启动该节点；若不再恢复，请将其移出集群。',
   'text.no-report': '{subject} 未上报其问题：{cause}。',
-  'advice.no-report': '请检查该节点是否在运行且网络可达。',
+  'advice.no-report': '请检查该节点是否在运行，以及集群端口是否双向开放。',
   'text.older': '{subject} 版本过旧，无法上报其问题。',
   'advice.older': '请将其升级到与其他节点相同的版本。',
   'text.records-differ': '{subject} 负责的临时实例与其他节点上的不一致。',

@@ -1,5 +1,6 @@
 package io.registry.spring;
 
+import io.registry.api.text.Hosts;
 import java.util.Map;
 import org.springframework.cloud.client.DefaultServiceInstance;
 
@@ -8,13 +9,7 @@ class KnownInstance extends DefaultServiceInstance {
 
     /** Encloses an IPv6 address in brackets, as URIs require. */
     KnownInstance(String id, String service, String ip, int port, Map<String, String> metadata) {
-        super(
-                id,
-                service,
-                ip.indexOf(':') >= 0 && !ip.startsWith("[") ? "[" + ip + "]" : ip,
-                port,
-                Boolean.parseBoolean(metadata.get(WebServers.SECURE)),
-                metadata);
+        super(id, service, Hosts.bracketed(ip), port, Boolean.parseBoolean(metadata.get(WebServers.SECURE)), metadata);
     }
 
     @Override

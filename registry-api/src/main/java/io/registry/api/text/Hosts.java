@@ -1,11 +1,16 @@
 package io.registry.api.text;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** The rule for the host of a server's address. */
+/** How the host of a server's address is checked, compared and written. */
 public final class Hosts {
 
     private static final int NAME_MAX = 254;
@@ -22,9 +27,39 @@ public final class Hosts {
             return false;
         }
         if (host.startsWith("[")) {
-            return host.contains(":") && isIpv6(host);
+            return host.contains(":") && ipv6(host) != null;
         }
         return host.matches("[\\d.]+") ? isIpv4(host) : NAME.matcher(host).matches();
+    }
+
+    /** Returns the host as it stands before a port: an IPv6 address in brackets. */
+    public static String bracketed(String host) {
+        return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    /** Returns a text that is equal for all spellings of an IPv6 address, and for a name in any case. Asks no DNS. */
+    public static String canonical(String host) {
+        InetAddress address = host.contains(":") && bracketed(host).endsWith("]") ? ipv6(bracketed(host)) : null;
+        return address == null ? host.toLowerCase(Locale.ROOT) : bracketed(address.getHostAddress());
+    }
+
+    /**
+     * Returns a resolved address in a form that {@link URI} takes for a host, as gRPC demands. A name that it does not take,
+     * such as one with an underscore, is left out.
+     */
+    public static InetSocketAddress forUri(InetSocketAddress address) {
+        if (fitsUri(address.getHostString())) {
+            return address;
+        }
+        return new InetSocketAddress(address.getAddress().getHostAddress(), address.getPort());
+    }
+
+    private static boolean fitsUri(String host) {
+        try {
+            return new URI(null, host, null, null).getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 
     /** Java also takes short forms, such as 127.1. */
@@ -36,11 +71,11 @@ public final class Hosts {
     }
 
     /** The brackets prevent a lookup. */
-    private static boolean isIpv6(String host) {
+    private static @Nullable InetAddress ipv6(String host) {
         try {
-            return InetAddress.getByName(host) != null;
+            return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
-            return false;
+            return null;
         }
     }
 }

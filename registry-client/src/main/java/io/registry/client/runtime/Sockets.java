@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.registry.api.text.Hosts;
 import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.http.HttpHeaders;
 import java.io.InputStream;
@@ -44,9 +45,12 @@ final class Sockets implements Network {
 
     @Override
     public ManagedChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address);
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(Hosts.forUri(address));
         if (tls == null) {
             builder.usePlaintext();
+        } else if (authority.contains("_")) {
+            throw new IllegalArgumentException(
+                    "serverAddr: " + authority + " (expected: with TLS, a host name without underscores)");
         } else {
             // Verify the certificate against the host name, not the resolved address.
             builder.sslContext(tls).overrideAuthority(authority);

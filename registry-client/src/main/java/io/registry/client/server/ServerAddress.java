@@ -46,7 +46,8 @@ public record ServerAddress(String scheme, String host, int port) {
         if (host.startsWith("[") && host.endsWith("]")) {
             host = host.substring(1, host.length() - 1);
         }
-        if (!Hosts.isValid(host.contains(":") ? "[" + host + "]" : host)
+        if (!Hosts.isValid(Hosts.bracketed(host))
+                || host.startsWith("[")
                 || !scheme.equals("http") && !scheme.equals("https")) {
             throw malformed(text);
         }
@@ -92,6 +93,11 @@ public record ServerAddress(String scheme, String host, int port) {
         return true;
     }
 
+    /** Returns whether this server has a host, however that is spelled. */
+    boolean isAt(String other) {
+        return Hosts.canonical(host).equals(Hosts.canonical(other));
+    }
+
     /** Returns {@code scheme://host:port}. */
     public String url() {
         return scheme + "://" + this;
@@ -100,11 +106,11 @@ public record ServerAddress(String scheme, String host, int port) {
     /** Returns {@code host:port}. */
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return authority(port);
     }
 
     /** Returns {@code host:otherPort}. */
     public String authority(int otherPort) {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + otherPort;
+        return Hosts.bracketed(host) + ":" + otherPort;
     }
 }

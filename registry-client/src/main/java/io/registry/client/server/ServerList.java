@@ -40,7 +40,7 @@ public final class ServerList {
     /** Returns the server with that host, or null. */
     public @Nullable ServerAddress find(String host) {
         for (ServerAddress server : servers) {
-            if (server.host().equals(host)) {
+            if (server.isAt(host)) {
                 return server;
             }
         }
@@ -54,7 +54,7 @@ public final class ServerList {
      */
     public @Nullable ServerAddress find(String host, String port) {
         for (ServerAddress server : servers) {
-            if (server.host().equals(host) && Integer.toString(server.port()).equals(port)) {
+            if (server.isAt(host) && Integer.toString(server.port()).equals(port)) {
                 return server;
             }
         }

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.Hosts;
 import io.registry.server.cli.Commands;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Terminal;
@@ -68,8 +69,7 @@ final class ClassArchiveTraining {
     /** The commands start from the same archive. */
     private void command(String... args) throws IOException {
         String host = address.getHostAddress();
-        Map<String, String> environment =
-                Map.of(ServerOptions.SERVER, (host.contains(":") ? "[" + host + "]" : host) + ":" + httpPort);
+        Map<String, String> environment = Map.of(ServerOptions.SERVER, Hosts.bracketed(host) + ":" + httpPort);
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
         if (Commands.run(args, new Terminal(InputStream.nullInputStream(), out, out, environment, Set.of())) != 0) {

@@ -48,6 +48,7 @@ import io.registry.server.peer.PeerConfig;
 import io.registry.server.peer.PeerCounters;
 import io.registry.server.peer.http.DatumServlet;
 import io.registry.server.peer.http.HttpLinks;
+import io.registry.server.raft.PublishedPorts;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.LimitSettings;
 import io.registry.server.settings.RegistryProperties;
@@ -162,7 +163,10 @@ final class ReplicatedState {
         NodeThreads threads = base.threads();
         Consumer<PersistentChange> index = local.services()::changed;
         return new RaftLog(
-                base.properties().raftConfig(base.identity().id(), base.tls().raft()),
+                PublishedPorts.follow(
+                        base.properties()
+                                .raftConfig(base.identity().id(), base.tls().raft()),
+                        base.properties().port()),
                 base.properties().heap().largeProposals(),
                 base.identity(),
                 local.loop(),
@@ -316,7 +320,12 @@ final class ReplicatedState {
         problems.add(new ListProblems(core.pushes(), core.clients()));
         problems.add(new NodeProblems(address, local.readiness(), local.switches()));
         problems.add(new StorageProblems(address, local.readiness()));
-        problems.add(new MemberProblems(core.distro()::status, raft.membership(), local.clock()));
+        problems.add(new MemberProblems(
+                core.distro()::status,
+                raft.membership(),
+                raft::staleness,
+                properties.peersOverHttp() ? ClusterMember::http : ClusterMember::cluster,
+                local.clock()));
         problems.add(new StrangerProblems(raft::strangers));
         problems.add(new LossProblems(local.protection()));
         problems.add(new GrayProblems(local.store(), local.clock()::wallMillis));

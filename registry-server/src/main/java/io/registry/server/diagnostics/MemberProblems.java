@@ -4,14 +4,17 @@ import io.registry.distro.DistroStatus;
 import io.registry.distro.member.Member;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroClock;
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
+import io.registry.server.core.persistent.Staleness;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +29,26 @@ public final class MemberProblems implements ProblemSource {
 
     private static final Duration DRIFT_MAX = Duration.ofSeconds(5);
 
+    /** Shorter than a member takes to count as down, so a confirmation from before a crash is too old by then. */
+    private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(3);
+
     private final Supplier<DistroStatus> replication;
     private final Membership membership;
+    private final Supplier<Staleness> staleness;
+    private final Function<ClusterMember, String> replicationAddress;
     private final DistroClock clock;
     private final Set<NodeId> diverged = new HashSet<>();
 
-    public MemberProblems(Supplier<DistroStatus> replication, Membership membership, DistroClock clock) {
+    public MemberProblems(
+            Supplier<DistroStatus> replication,
+            Membership membership,
+            Supplier<Staleness> staleness,
+            Function<ClusterMember, String> replicationAddress,
+            DistroClock clock) {
         this.replication = replication;
         this.membership = membership;
+        this.staleness = staleness;
+        this.replicationAddress = replicationAddress;
         this.clock = clock;
     }
 
@@ -44,7 +59,13 @@ public final class MemberProblems implements ProblemSource {
             return;
         }
         DistroStatus status = replication.get();
-        if (!status.majority()) {
+        boolean onlyRaft = !status.majority() && hasRaftMajority();
+        if (onlyRaft) {
+            membership.members().stream()
+                    .filter(member -> member.id().equals(membership.self()))
+                    .forEach(self -> found.accept(Reason.NO_REPLICATION.critical(
+                            self.http(), Map.of("address", replicationAddress.apply(self)))));
+        } else if (!status.majority()) {
             Map<String, ?> values = Map.of("needed", members / 2 + 1, "total", members);
             found.accept(Reason.NO_MAJORITY.critical(address(membership.self()), values));
         }
@@ -52,15 +73,23 @@ public final class MemberProblems implements ProblemSource {
             found.accept(Reason.CLOCK_BEHIND.warning(
                     address(status.self()), Map.of("seconds", status.driftMillis() / 1000)));
         }
-        status.peers().forEach(peer -> between(peer, found));
+        status.peers().forEach(peer -> between(peer, onlyRaft, found));
     }
 
-    private void between(DistroStatus.Peer peer, Consumer<Problem> found) {
+    private boolean hasRaftMajority() {
+        Staleness now = staleness.get();
+        return now.isCurrent() && now.age().compareTo(CONFIRMED_WITHIN) < 0;
+    }
+
+    private void between(DistroStatus.Peer peer, boolean onlyRaft, Consumer<Problem> found) {
         Member member = peer.member();
         String address = address(member.id());
         logDivergence(peer, address);
         if (!member.up()) {
-            found.accept(Reason.UNREACHABLE.warning(address).since(clock.wallMillis() - member.silentMillis()));
+            // While this member's own port is closed, the silence of the others says nothing about them.
+            if (!onlyRaft) {
+                found.accept(Reason.UNREACHABLE.warning(address).since(clock.wallMillis() - member.silentMillis()));
+            }
             return;
         }
         if (peer.differingMillis() > DIFFERENCE_MAX.toMillis()) {

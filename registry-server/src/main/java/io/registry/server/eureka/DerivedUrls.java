@@ -1,6 +1,7 @@
 package io.registry.server.eureka;
 
 import io.registry.api.model.Instance;
+import io.registry.api.text.Hosts;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -35,8 +36,8 @@ final class DerivedUrls {
     }
 
     private static String origin(String host, long port, boolean secure) {
-        boolean bareIpv6 = host.contains(":") && !host.startsWith("[");
-        return (secure ? "https://" : "http://") + (bareIpv6 ? "[" + host + "]" : host) + ":" + port;
+
+        return (secure ? "https://" : "http://") + Hosts.bracketed(host) + ":" + port;
     }
 
     private static String path(Map<String, String> metadata, String key, String otherwise) {

@@ -23,6 +23,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
+import io.registry.api.text.Hosts;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.persistent.HealthCheck;
@@ -196,8 +197,7 @@ public final class NetworkProbe implements HealthProbe, DistroTimer {
     private DefaultFullHttpRequest request(Target target) {
         DefaultFullHttpRequest request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.GET, path(target.check().path()));
-        boolean bare = target.host().indexOf(':') >= 0 && !target.host().startsWith("[");
-        String host = bare ? "[" + target.host() + "]" : target.host();
+        String host = Hosts.bracketed(target.host());
         request.headers()
                 .set(HttpHeaderNames.HOST, host + ":" + target.port())
                 .set(HttpHeaderNames.USER_AGENT, "registry-health-check")

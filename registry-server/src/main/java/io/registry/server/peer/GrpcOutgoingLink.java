@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.registry.api.text.Hosts;
 import io.registry.server.core.event.Failures;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -44,7 +45,7 @@ final class GrpcOutgoingLink extends ClientCall.Listener<byte[]> implements Outg
             PeerLink.Listener listener) {
         this.thread = thread;
         this.listener = listener;
-        NettyChannelBuilder to = NettyChannelBuilder.forAddress(address);
+        NettyChannelBuilder to = NettyChannelBuilder.forAddress(tls == null ? Hosts.forUri(address) : address);
         this.channel = (tls == null ? to.usePlaintext() : to.sslContext(tls))
                 .eventLoopGroup(thread.group())
                 .channelType(socket)

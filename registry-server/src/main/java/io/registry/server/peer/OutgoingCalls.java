@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingCalls {
 
     private final NodeId peer;
+    private final Supplier<String> address;
     private final int max;
     private final PeerThread thread;
     private final PeerCounters counters;
@@ -69,8 +71,9 @@ final class OutgoingCalls {
         }
     }
 
-    OutgoingCalls(NodeId peer, int max, PeerThread thread, PeerCounters counters) {
+    OutgoingCalls(NodeId peer, Supplier<String> address, int max, PeerThread thread, PeerCounters counters) {
         this.peer = peer;
+        this.address = address;
         this.max = max;
         this.thread = thread;
         this.counters = counters;
@@ -89,7 +92,7 @@ final class OutgoingCalls {
 
     private void begin(PendingCall pending, Duration within, Runnable wake) {
         if (!open) {
-            pending.failed(Reason.UNREACHED, "there is no stream to it");
+            pending.failed(Reason.UNREACHED, "there is no stream to it at " + address.get());
             return;
         }
         pending.deadline = thread.after(within, () -> timeOut(pending, within));

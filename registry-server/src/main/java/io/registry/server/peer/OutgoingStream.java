@@ -55,7 +55,12 @@ final class OutgoingStream {
         this.port = port;
         this.counters = counters;
         this.queue = new SendQueue(port.config().limits().messagesMax(), counters);
-        this.calls = new OutgoingCalls(peer, port.config().limits().callsMax(), port.thread(), counters);
+        this.calls = new OutgoingCalls(
+                peer,
+                () -> this.host + ":" + this.portNumber,
+                port.config().limits().callsMax(),
+                port.thread(),
+                counters);
     }
 
     /** Thread-safe. */

@@ -1,6 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.HostPort;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.raft.RaftPortMessages.Hello;
@@ -8,6 +10,7 @@ import io.registry.server.raft.RaftPortMessages.Outcome;
 import io.registry.server.raft.RaftPortMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -112,17 +114,19 @@ final class Group implements Closeable {
         if (!membership.members().isEmpty()) {
             return Optional.of(membership.members());
         }
-        wanted = new ArrayList<>(new TreeSet<>(group.lookup().addresses()));
+        wanted = group.lookup().addresses().stream()
+                .sorted(Comparator.comparing(MemberAddress::canonical))
+                .toList();
         List<ClusterMember> blank = new ArrayList<>();
         List<Hello> members = new ArrayList<>();
         List<String> unreachable = new ArrayList<>();
         for (String http : wanted) {
-            if (http.equals(self.http())) {
+            if (MemberAddress.same(http, self.http())) {
                 blank.add(self);
                 continue;
             }
             try {
-                Hello hello = hello(raftAddress(http));
+                Hello hello = greet(http);
                 if (hello.isMember()) {
                     members.add(hello);
                 } else {
@@ -151,6 +155,18 @@ final class Group implements Closeable {
         return Optional.empty();
     }
 
+    private Hello greet(String http) throws IOException {
+        String raft = raftAddress(http);
+        try {
+            return hello(raft);
+        } catch (RaftPortClient.Unreached e) {
+            String cause = e.getCause() instanceof UnknownHostException
+                    ? "unknown host"
+                    : "Raft port " + HostPort.of(raft).port() + ": " + e.getMessage();
+            throw new IOException(cause, e);
+        }
+    }
+
     /**
      * Returns the list that has most of the answering members: one of them may be left over from an earlier cluster. Of
      * equals the shortest wins, because it is nearest to a majority, like that of a forced cluster.
@@ -175,7 +191,7 @@ final class Group implements Closeable {
         if (hello.wanted().isEmpty()) {
             throw new IOException("it has only just started");
         }
-        if (!hello.wanted().equals(wanted)) {
+        if (!MemberAddress.canonical(hello.wanted()).equals(MemberAddress.canonical(wanted))) {
             throw new IOException("its own list is " + hello.wanted());
         }
     }
@@ -186,7 +202,7 @@ final class Group implements Closeable {
             return group.lookup().foundingSize() + " addresses from "
                     + group.lookup().describe() + "; there are " + wanted.size();
         }
-        if (!wanted.contains(self.http())) {
+        if (!MemberAddress.isAmong(self.http(), wanted)) {
             return "this node's own address " + self.http() + " in "
                     + group.lookup().describe() + ", which has " + wanted;
         }
@@ -197,7 +213,7 @@ final class Group implements Closeable {
         if (!unreachable.isEmpty()) {
             return String.join(", ", unreachable);
         }
-        return wanted.get(0).equals(self.http()) ? "" : wanted.get(0) + " to form the group";
+        return MemberAddress.same(wanted.get(0), self.http()) ? "" : wanted.get(0) + " to form the group";
     }
 
     /**
@@ -253,11 +269,11 @@ final class Group implements Closeable {
         Set<String> addresses = new LinkedHashSet<>();
         membership.members().forEach(member -> {
             if (!member.id().equals(self.id())) {
-                addresses.add(member.raft());
+                addresses.add(MemberAddress.canonical(member.raft()));
             }
         });
-        group.lookup().addresses().forEach(http -> addresses.add(raftAddress(http)));
-        addresses.remove(self.raft());
+        group.lookup().addresses().forEach(http -> addresses.add(MemberAddress.canonical(raftAddress(http))));
+        addresses.remove(MemberAddress.canonical(self.raft()));
         return addresses;
     }
 

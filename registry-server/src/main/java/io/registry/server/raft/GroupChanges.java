@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.raft.RaftPortMessages.Hello;
 import io.registry.server.raft.RaftPortMessages.Outcome;
 import io.registry.server.raft.RaftPortMessages.Status;
@@ -98,7 +99,7 @@ final class GroupChanges {
 
     private static @Nullable ClusterMember inPlaceOf(List<ClusterMember> members, ClusterMember joining) {
         return members.stream()
-                .filter(each -> each.raft().equals(joining.raft()))
+                .filter(each -> MemberAddress.same(each.raft(), joining.raft()))
                 .findFirst()
                 .orElse(null);
     }
@@ -120,7 +121,7 @@ final class GroupChanges {
 
     private void add(RaftMember leader, String http) throws IOException {
         List<ClusterMember> members = new ArrayList<>(leader.members());
-        if (members.stream().anyMatch(each -> each.http().equals(http))) {
+        if (members.stream().anyMatch(each -> MemberAddress.same(each.http(), http))) {
             throw illegal("address: " + http + " (expected: not that of a member: " + members + ")");
         }
         if (members.size() >= MEMBERS_MAX) {
@@ -185,7 +186,7 @@ final class GroupChanges {
                             + " (expected: a node that was started with the secret and the name of the cluster, and waits)");
         }
         ClusterMember node = hello.self();
-        if (!node.http().equals(http)) {
+        if (!MemberAddress.same(node.http(), http)) {
             throw illegal("address: " + http + ", but the node there advertises " + node.http()
                     + " (expected: the address that it advertises)");
         }
@@ -208,7 +209,8 @@ final class GroupChanges {
     private void remove(RaftMember leader, String node) throws IOException {
         List<ClusterMember> members = new ArrayList<>(leader.members());
         ClusterMember member = members.stream()
-                .filter(each -> each.http().equals(node) || each.id().value().equals(node))
+                .filter(each -> MemberAddress.same(each.http(), node)
+                        || each.id().value().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new RegistryException(
                         ErrorCode.NOT_FOUND, "member: " + node + " (expected: one of " + members + ")"));

@@ -30,6 +30,11 @@ public record GroupConfig(
         this(lookup, raftOffset, listen, secret, tls, false);
     }
 
+    /** Returns this group with a Raft port that is published so much higher. */
+    GroupConfig shifted(int shift) {
+        return new GroupConfig(lookup, raftOffset + shift, listen, secret, tls, statefulSet);
+    }
+
     /** Derives the presumed Raft address from an HTTP address. */
     String raftAddress(String http) {
         HostPort address = HostPort.of(http);

@@ -1,6 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.raft.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -96,8 +97,7 @@ final class Joining {
     }
 
     private void join() {
-        boolean replaces =
-                membership.members().stream().anyMatch(each -> each.raft().equals(self.raft()));
+        boolean replaces = membership.members().stream().anyMatch(each -> MemberAddress.same(each.raft(), self.raft()));
         if (replaces) {
             if (group.join()) {
                 LOG.info("joined the Raft group, replacing the previous member at this address");

@@ -20,4 +20,9 @@ public record RaftConfig(
         ClusterMember self,
         long diskReserve,
         int entriesPerSnapshot,
-        @Nullable GroupConfig group) {}
+        @Nullable GroupConfig group) {
+
+    RaftConfig announcing(ClusterMember published, GroupConfig among) {
+        return new RaftConfig(directory, cluster, published, diskReserve, entriesPerSnapshot, among);
+    }
+}

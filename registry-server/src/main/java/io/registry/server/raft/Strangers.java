@@ -1,6 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.raft.GroupMembership.Known;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +94,7 @@ final class Strangers {
         List<String> addresses = addresses();
         List<ClusterMember> members = known.get().members();
         long taken = members.stream()
-                .filter(member -> !member.id().equals(self.id()) && addresses.contains(member.http()))
+                .filter(member -> !member.id().equals(self.id()) && MemberAddress.isAmong(member.http(), addresses))
                 .count();
         return taken > members.size() / 2;
     }

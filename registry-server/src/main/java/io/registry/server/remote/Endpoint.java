@@ -1,9 +1,14 @@
 package io.registry.server.remote;
 
+import io.registry.api.text.Hosts;
+import io.registry.server.core.member.HostPort;
+import io.registry.server.core.member.MemberAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -91,11 +96,13 @@ public final class Endpoint {
             boolean sent = true;
             try {
                 HttpRequest.Builder request =
-                        call.request(base).timeout(Objects.requireNonNullElse(call.timeout(), timeout));
+                        call.request(callable(base)).timeout(Objects.requireNonNullElse(call.timeout(), timeout));
                 if (!authorization.isEmpty()) {
                     request.header("Authorization", authorization);
                 }
-                Answer answer = streams ? open(request.build()) : read(request.build(), bounded);
+                Answer answer = streams
+                        ? open(base.getAuthority(), request.build())
+                        : read(base.getAuthority(), request.build(), bounded);
                 if (answer.status() < 500) {
                     return answer;
                 }
@@ -109,10 +116,11 @@ public final class Endpoint {
                             base.getAuthority() + " answered " + call + " with more than " + bodyBytesMax + " bytes");
                 }
                 sent = !(e instanceof ConnectException
+                        || e instanceof UnknownHostException
                         || e instanceof HttpConnectTimeoutException
                         || e instanceof SSLHandshakeException);
                 silent.add(base.getAuthority() + ": " + Reasons.ofSilence(failure)
-                        + (base.getPort() < 0
+                        + (!base.getAuthority().matches(".*:\\d+")
                                 ? "; without a port, it is that of " + base.getScheme() + ", not 8848"
                                 : ""));
             }
@@ -124,6 +132,19 @@ public final class Endpoint {
         return orSilence(failed, silent, false);
     }
 
+    /** The JDK's client calls no name with an underscore, so such a server is called at its IP address. */
+    private static URI callable(URI base) throws IOException {
+        if (base.getHost() != null) {
+            return base;
+        }
+        if (base.getScheme().equals("https")) {
+            throw new SSLHandshakeException("TLS needs a host name without underscores");
+        }
+        HostPort named = HostPort.of(MemberAddress.read(base.getAuthority(), 80));
+        String ip = InetAddress.getByName(named.host()).getHostAddress();
+        return URI.create("http://" + new HostPort(Hosts.bracketed(ip), named.port()) + base.getRawPath());
+    }
+
     private static Answer orSilence(@Nullable Answer failed, List<String> silent, boolean inDoubt)
             throws RemoteException {
         if (failed == null) {
@@ -133,14 +154,15 @@ public final class Endpoint {
         return failed;
     }
 
-    private Answer read(HttpRequest request, BoundedBody bounded) throws IOException, InterruptedException {
+    private Answer read(String address, HttpRequest request, BoundedBody bounded)
+            throws IOException, InterruptedException {
         HttpResponse<byte[]> response = http.send(request, head -> bounded);
-        return new Answer(request.uri().getAuthority(), response.statusCode(), response.body(), null);
+        return new Answer(address, response.statusCode(), response.body(), null);
     }
 
-    private Answer open(HttpRequest request) throws IOException, InterruptedException {
+    private Answer open(String address, HttpRequest request) throws IOException, InterruptedException {
         HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-        String address = request.uri().getAuthority();
+
         if (response.statusCode() == 200) {
             long length = response.headers().firstValueAsLong("Content-Length").orElse(0);
             return new Answer(address, 200, new byte[0], new Download(response.body(), length));

@@ -2,6 +2,7 @@ package io.registry.server.remote;
 
 import io.registry.api.text.SavedText;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ public final class Reasons {
     /** Most exceptions of the JDK's client have no message. */
     public static String ofSilence(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnresolvedAddressException) {
+            if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
                 return "unknown host";
             }
             if (cause instanceof GeneralSecurityException) {

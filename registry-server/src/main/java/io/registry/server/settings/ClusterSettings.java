@@ -95,8 +95,7 @@ public record ClusterSettings(
 
     /** Returns the address as the host of a URL. */
     public static String hostOf(InetAddress address) {
-        String host = address.getHostAddress();
-        return host.contains(":") ? "[" + host + "]" : host;
+        return Hosts.bracketed(address.getHostAddress());
     }
 
     private static String address(Settings settings, String setting, String text) {
@@ -116,7 +115,9 @@ public record ClusterSettings(
                 throw settings.refusal(MEMBERS, list, "host:port,host:port,... without gaps");
             }
         }
-        if (members.size() < 2 || members.size() > MEMBERS_MAX || new HashSet<>(members).size() < members.size()) {
+        if (members.size() < 2
+                || members.size() > MEMBERS_MAX
+                || new HashSet<>(MemberAddress.canonical(members)).size() < members.size()) {
             throw settings.refusal(MEMBERS, list, "2.." + MEMBERS_MAX + " different addresses");
         }
         checkOwn(settings, own, members, MEMBERS);
@@ -161,7 +162,7 @@ public record ClusterSettings(
     }
 
     private static void checkOwn(Settings settings, String own, List<String> members, String source) {
-        if (!members.contains(own)) {
+        if (!MemberAddress.isAmong(own, members)) {
             throw settings.refusal(ADVERTISE, own, "this node's own address, as " + source + " has it: " + members);
         }
     }

@@ -1,6 +1,7 @@
 package io.registry.server.settings;
 
 import io.registry.api.error.RegistryException;
+import io.registry.api.text.Hosts;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.ldap.LdapConfig;
@@ -205,6 +206,11 @@ public record LoginSourceSettings(
         }
         try {
             URI url = new URI(text);
+            require(
+                    settings,
+                    url.getHost() != null || !String.valueOf(url.getAuthority()).contains("_"),
+                    name,
+                    "a host name without underscores");
             boolean plain = url.getHost() != null && url.getQuery() == null && url.getFragment() == null;
             require(settings, plain && url.getPort() <= Settings.PORT_MAX && text.matches(pattern), name, rule);
             return url;
@@ -226,7 +232,7 @@ public record LoginSourceSettings(
     }
 
     private static void doubtPlainText(Settings settings, String name, URI url, String rule) {
-        if (!url.getHost().matches("localhost|127[.\\d]+|\\[::1]")) {
+        if (!Hosts.canonical(url.getHost()).matches("localhost|127[.\\d]+|\\[(0:){7}1]")) {
             settings.doubt(name, "credentials cross the network unencrypted", rule);
         }
     }

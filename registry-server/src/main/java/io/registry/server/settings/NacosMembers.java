@@ -1,5 +1,6 @@
 package io.registry.server.settings;
 
+import io.registry.api.text.Hosts;
 import io.registry.api.text.TypedText;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.MemberAddress;
@@ -159,7 +160,10 @@ final class NacosMembers {
     private void listen(String origin) {
         if (!nacos.isOurs(ADDRESS)) {
             String host = nacos.value(ClusterSettings.ADVERTISE).replaceFirst(":\\d+$", "");
-            nacos.set(ADDRESS, host.matches("127(\\.\\d+){3}|localhost|\\[::1]") ? host : "0.0.0.0", origin);
+            nacos.set(
+                    ADDRESS,
+                    Hosts.canonical(host).matches("127(\\.\\d+){3}|localhost|\\[(0:){7}1]") ? host : "0.0.0.0",
+                    origin);
         }
     }
 
@@ -169,7 +173,7 @@ final class NacosMembers {
         Predicate<InetAddress> preferred = preferred();
         List<Predicate<String>> tests = ip.isEmpty()
                 ? List.of(
-                        host -> (host + ".").startsWith(shortHostName() + "."),
+                        host -> (Hosts.canonical(host) + ".").startsWith(Hosts.canonical(shortHostName()) + "."),
                         host -> resolves(host, machine.interfaces()::containsKey),
                         host -> resolves(host, preferred))
                 : List.of(ip::equals, host -> resolves(host, machine.resolver().apply(ip)::contains));

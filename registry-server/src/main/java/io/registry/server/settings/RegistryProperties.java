@@ -297,8 +297,16 @@ public record RegistryProperties(
         return names;
     }
 
-    /** The HTTP transport between members does not support TLS. */
+    /** The HTTP transport between members does not support TLS, and Java checks no certificate for a name with underscores. */
     private void checkTransport(Settings settings) {
+        boolean callsWithTls =
+                tls.cluster() == TlsSettings.Cluster.PREFERRED || tls.cluster() == TlsSettings.Cluster.REQUIRED;
+        if (callsWithTls && !cluster.alone() && cluster.advertise().contains("_")) {
+            throw settings.refusal(
+                    ClusterSettings.ADVERTISE,
+                    cluster.advertise(),
+                    "with registry.tls.cluster, a host name without underscores");
+        }
         if (tls.http() && distro.overHttp()) {
             throw settings.refusal("registry.tls.http", "required", "off, with registry.distro.transport=http");
         }

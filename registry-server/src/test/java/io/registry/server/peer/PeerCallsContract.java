@@ -123,7 +123,7 @@ abstract class PeerCallsContract {
         two.stop();
         Await.until("the end is noticed", PATIENCE, () -> !one.to(two).isUp());
 
-        assertFailure(ask("x", PATIENCE), Reason.UNREACHED, "node two: there is no stream to it");
+        assertFailure(ask("x", PATIENCE), Reason.UNREACHED, "node two: there is no stream to it at 127.0.0.1:");
     }
 
     @Test
@@ -169,7 +169,7 @@ abstract class PeerCallsContract {
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOf(PeerCallException.class)
-                .hasMessage(message)
+                .hasMessageStartingWith(message)
                 .extracting(e -> ((PeerCallException) e).reason())
                 .isEqualTo(reason);
     }

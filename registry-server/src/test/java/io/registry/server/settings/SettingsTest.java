@@ -1,6 +1,7 @@
 package io.registry.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,6 +55,18 @@ class SettingsTest {
         padded.replaceAll((name, value) -> space + value + space);
 
         assertThat(read(padded)).isEqualTo(read(all()));
+    }
+
+    @Test
+    void aHostWithAnUnderscoreIsRefusedWhereJavaCannotUseIt() {
+        Map<String, String> member = all();
+        member.put("registry.cluster.members", "reg_1:9000,reg_2:9000");
+        member.put("registry.cluster.advertise", "REG_1:9000");
+        member.put("registry.cluster.secret", "a secret of the tests");
+
+        assertThatThrownBy(() -> read(member)).hasMessageContainingAll("REG_1:9000", "without underscores");
+        assertThatThrownBy(() -> read(Map.of("registry.access.ldap.url", "ldap://open_ldap")))
+                .hasMessageContainingAll("open_ldap", "without underscores");
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -77,6 +78,13 @@ public final class CutProxy implements AutoCloseable {
         for (int offset : offsets) {
             proxy.listen(serverPort + offset, serverPort + offset);
         }
+        return proxy;
+    }
+
+    /** Publishes one port of a server under another number on 127.0.0.1, as a container engine does. */
+    public static CutProxy publishing(int port, InetSocketAddress server) {
+        CutProxy proxy = new CutProxy(port, server.getAddress(), null);
+        proxy.listen(port, server.getPort());
         return proxy;
     }
 

@@ -119,7 +119,7 @@ public final class TestServer implements AutoCloseable {
     }
 
     /** Prepares a server at a place, for {@link #launch}. */
-    static TestServer prepared(boolean forked, Place place, List<String> options) {
+    public static TestServer prepared(boolean forked, Place place, List<String> options) {
         return new TestServer(forked ? Starter.ofScript(384) : null, place, newDirectory(), List.copyOf(options));
     }
 

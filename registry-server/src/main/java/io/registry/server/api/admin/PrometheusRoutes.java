@@ -2,6 +2,7 @@ package io.registry.server.api.admin;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.api.text.Hosts;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.query.Discovery;
@@ -113,7 +114,7 @@ final class PrometheusRoutes {
 
     private static TargetGroup target(ServiceKey service, Instance instance) {
         String ip = instance.ip();
-        String host = ip.indexOf(':') >= 0 && !ip.startsWith("[") ? "[" + ip + "]" : ip;
+        String host = Hosts.bracketed(ip);
         return new TargetGroup(List.of(host + ":" + instance.port()), labels(service, instance));
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.cli.naming;
 
+import io.registry.api.text.Hosts;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Json;
 import java.util.Map;
@@ -33,6 +34,6 @@ record Address(String ip, int port) {
 
     @Override
     public String toString() {
-        return (ip.contains(":") ? "[" + ip + "]" : ip) + (port == 0 ? "" : ":" + port);
+        return Hosts.bracketed(ip) + (port == 0 ? "" : ":" + port);
     }
 }

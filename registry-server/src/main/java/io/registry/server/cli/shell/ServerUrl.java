@@ -1,5 +1,6 @@
 package io.registry.server.cli.shell;
 
+import io.registry.server.core.member.MemberAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
@@ -13,7 +14,7 @@ public final class ServerUrl {
 
     /**
      * Returns the URL of the context path, with a slash at its end. Accepts {@code host:port} and any URL of the
-     * server, such as the console's. A path before {@code /nacos} is that of a proxy, and stays.
+     * server, such as the console's. A path before the last {@code /nacos} is that of a proxy, and stays.
      */
     public static URI parse(String option, String server, String userOption, String passwordVariable)
             throws UsageError {
@@ -33,17 +34,32 @@ public final class ServerUrl {
             throw malformed(option, text);
         }
         String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
-        if (!scheme.matches("https?") || url.getHost() == null || url.getPort() == 0 || url.getPort() > PORT_MAX) {
+        if (!scheme.matches("https?") || !hasHostAndPort(url)) {
             throw malformed(option, text);
         }
-        String prefix = url.getRawPath().replaceFirst("/nacos(/.*)?$|/+$", "");
+        if (url.getHost() == null && scheme.equals("https")) {
+            throw new UsageError(option + ": " + text + " (expected: with https, a host name without underscores)");
+        }
+        String prefix = url.getRawPath().replaceFirst("^(.*)/nacos(/.*)?$|/+$", "$1");
         return URI.create(scheme + "://" + url.getRawAuthority() + prefix + "/nacos/");
+    }
+
+    /** {@link URI} finds neither in the name of a container, such as {@code reg_1:8848}. */
+    private static boolean hasHostAndPort(URI url) {
+        if (url.getHost() != null) {
+            return url.getPort() != 0 && url.getPort() <= PORT_MAX;
+        }
+        String authority = String.valueOf(url.getRawAuthority());
+        try {
+            return MemberAddress.read(authority, 80).contains("_");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private static UsageError malformed(String option, String text) {
         // What follows a colon and is no port may be a password.
         String shown = text.replaceFirst(":(?!//|\\d{1,5}(/|$)).*", ":...");
-        return new UsageError(option + ": " + shown + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL"
-                + (text.contains("_") ? "; a host name has no underscore)" : ")"));
+        return new UsageError(option + ": " + shown + " (expected: HOST:PORT, [IPV6]:PORT, or an http or https URL)");
     }
 }

@@ -3,9 +3,11 @@ package io.registry.server.core.member;
 import io.registry.api.text.Hosts;
 import io.registry.api.text.TypedText;
 import io.registry.server.codec.UntrustedText;
+import java.util.Collection;
+import java.util.List;
 import java.util.regex.Pattern;
 
-/** Validates member addresses. */
+/** Reads and compares the addresses of servers. An address keeps its spelling, which members store and show. */
 public final class MemberAddress {
 
     private static final Pattern ADDRESS =
@@ -33,6 +35,24 @@ public final class MemberAddress {
      */
     public static String read(String text, int port) {
         return read(text, port, "host or host:port");
+    }
+
+    /** Returns a text that is equal for all spellings of {@code host:port}. */
+    public static String canonical(String address) {
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? address : Hosts.canonical(address.substring(0, colon)) + address.substring(colon);
+    }
+
+    public static List<String> canonical(List<String> addresses) {
+        return addresses.stream().map(MemberAddress::canonical).toList();
+    }
+
+    public static boolean same(String one, String other) {
+        return canonical(one).equals(canonical(other));
+    }
+
+    public static boolean isAmong(String address, Collection<String> addresses) {
+        return addresses.stream().anyMatch(each -> same(each, address));
     }
 
     private static String read(String text, int port, String expected) {

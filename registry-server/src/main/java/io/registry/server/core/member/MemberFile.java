@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,7 @@ public final class MemberFile implements MemberLookup {
     }
 
     private Listed parse(String text) {
-        Set<String> addresses = new LinkedHashSet<>();
+        Map<String, String> addresses = new LinkedHashMap<>();
         Set<String> again = new LinkedHashSet<>();
         int number = 0;
         for (String line : text.lines().toList()) {
@@ -113,7 +115,7 @@ public final class MemberFile implements MemberLookup {
                 if (!address.isEmpty()) {
                     try {
                         String read = MemberAddress.read(address, port);
-                        if (!addresses.add(read)) {
+                        if (addresses.putIfAbsent(MemberAddress.canonical(read), read) != null) {
                             again.add(read);
                         }
                     } catch (IllegalArgumentException e) {
@@ -126,7 +128,7 @@ public final class MemberFile implements MemberLookup {
             throw new IllegalArgumentException(
                     file + ": " + addresses.size() + " addresses (expected: 1.." + ADDRESSES_MAX + ")");
         }
-        return new Listed(List.copyOf(addresses), List.copyOf(again));
+        return new Listed(List.copyOf(addresses.values()), List.copyOf(again));
     }
 
     private static String before(char end, String text) {

@@ -1,6 +1,6 @@
 package io.registry.server.core.member;
 
-import java.net.Inet6Address;
+import io.registry.api.text.Hosts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ public final class MemberNames implements MemberLookup {
         TreeSet<String> found = new TreeSet<>();
         for (InetAddress address : InetAddress.getAllByName(name)) {
             String host = address.getHostAddress().replaceFirst("%.*", "");
-            found.add((address instanceof Inet6Address ? "[" + host + "]" : host) + ":" + port);
+            found.add(Hosts.bracketed(host) + ":" + port);
         }
         return List.copyOf(found);
     }

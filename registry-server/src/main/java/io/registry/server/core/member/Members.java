@@ -164,7 +164,7 @@ public final class Members implements PeerCalls.Answers {
                 command instanceof PeerCommand.Invoke ? isDown.apply(member) : CompletableFuture.completedFuture(false);
         return skipped.thenCompose(skip -> skip
                 ? CompletableFuture.failedFuture(
-                        new PeerCallException(PeerCallException.Reason.UNREACHED, "member is down"))
+                        new PeerCallException(PeerCallException.Reason.UNREACHED, "no message from it arrives"))
                 : backoff.ask(member, command.getClass(), () -> peers.ask(member, bytes, deadline)));
     }
 

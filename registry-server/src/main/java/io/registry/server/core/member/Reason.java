@@ -23,11 +23,16 @@ public enum Reason {
             "{subject} reaches fewer than {needed} of the {total} members, itself included. Persistent instances,"
                     + " settings and accounts cannot be changed.",
             "Start the members that are down, or repair the network between them."),
+    NO_REPLICATION(
+            Kind.NO_MAJORITY,
+            "{subject} hears from too few members at {address}, so its lists of ephemeral instances are incomplete or outdated."
+                    + " Raft works: configuration, persistent instances and accounts can be changed.",
+            "Open {address} to the other members, and give all the same registry.distro.transport."),
     LOADING(Kind.NOT_SERVING, "{subject} is starting, and loading its state.", "Wait; if it lasts, read its log."),
     FORMING(
             Kind.NOT_SERVING,
             "{subject} is starting. To form the cluster it is waiting for {members}.",
-            "Start every member, with the same list of members and the same secret."),
+            "Start every member, with the same list of members and the same secret, and open their Raft ports to each other."),
     JOINING(
             Kind.NOT_SERVING,
             "{subject} is waiting to be added to the cluster of {members}.",
@@ -102,7 +107,7 @@ public enum Reason {
     NO_REPORT(
             Kind.MEMBER_DOWN,
             "{subject} did not report its problems: {cause}.",
-            "Check that it is running and reachable."),
+            "Check that it is running, and that the cluster ports are open in both directions."),
     OLDER(
             Kind.MEMBER_OLDER,
             "{subject} is too old to report its problems.",

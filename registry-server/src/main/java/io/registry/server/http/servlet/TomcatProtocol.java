@@ -4,11 +4,13 @@ import io.registry.server.http.servlet.HttpConnections.Phase;
 import jakarta.servlet.ServletConnection;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Processor;
 import org.apache.coyote.RequestInfo;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.coyote.http11.Http11Processor;
+import org.apache.tomcat.util.buf.MessageBytes;
 import org.apache.tomcat.util.http.parser.HttpParser;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.SocketEvent;
@@ -16,8 +18,9 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tomcat's HTTP/1.1 with three additions for which it has no setting. A URL may contain unencoded UTF-8, which curl and
- * shell scripts send. A connection without TLS or compression appears to the servlet as a {@link DirectConnection}. And
+ * Tomcat's HTTP/1.1 with four additions for which it has no setting. A URL may contain unencoded UTF-8, which curl and
+ * shell scripts send. A host name may have underscores, as those of containers do.
+ * A connection without TLS or compression appears to the servlet as a {@link DirectConnection}. And
  * {@link TomcatEndpoint} keeps capacity free for probes and members.
  */
 public final class TomcatProtocol extends Http11NioProtocol {
@@ -91,6 +94,26 @@ public final class TomcatProtocol extends Http11NioProtocol {
                     endpoint.entered(socket, phase, withRequest, requests.getRequestCount() != before);
                 }
                 return state;
+            }
+
+            @Override
+            protected void parseHost(@Nullable MessageBytes header) {
+                if (header == null
+                        || header.getType() != MessageBytes.T_BYTES
+                        || header.getByteChunk().indexOf('_', 0) < 0) {
+                    super.parseHost(header);
+                    return;
+                }
+                // Tomcat checks a copy with a letter in place of each underscore.
+                String host = header.toString();
+                byte[] letters = host.replace('_', 'x').getBytes(StandardCharsets.ISO_8859_1);
+                MessageBytes copy = MessageBytes.newInstance();
+                copy.setBytes(letters, 0, letters.length);
+                super.parseHost(copy);
+                MessageBytes name = getRequest().serverName();
+                if (!name.isNull()) {
+                    name.setString(host.substring(0, name.getLength()));
+                }
             }
 
             private Phase phase(SocketWrapperBase<?> socket) {

@@ -1,6 +1,7 @@
 package io.registry.server.peer.http;
 
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.registry.api.text.Hosts;
 import io.registry.server.peer.PeerThread;
 import java.net.InetSocketAddress;
 
@@ -21,6 +22,6 @@ record HttpTarget(
     /** Returns the value of the Host header. */
     String host() {
         String name = address.getHostString();
-        return (name.indexOf(':') >= 0 ? "[" + name + "]" : name) + ":" + address.getPort();
+        return Hosts.bracketed(name) + ":" + address.getPort();
     }
 }
