@@ -2,17 +2,16 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.FileSearch;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ class BackupIT {
         Path again = directory.resolve("again.backup");
         try (TestServer old = TestServer.start();
                 TestServer fresh = TestServer.fork()) {
-            fill(new AdminHttp(old));
+            fill(old.http());
 
             Ended saved = command("backup", "--server=" + old.address(), file.toString());
             assertThat(saved.status).as(saved.output).isZero();
@@ -86,11 +85,11 @@ class BackupIT {
 
     /** A purge replaces the log by a snapshot. */
     private static void restartFromASnapshot(TestServer server) {
-        AdminHttp http = new AdminHttp(server);
+        Http http = server.http();
         String entry = "?groupName=G&dataId=purged";
-        http.send("POST", CONFIG + entry + "&content=only-in-the-log");
-        http.send("DELETE", CONFIG + entry);
-        http.send("DELETE", "/v3/admin/cs/history" + entry);
+        http.post(CONFIG + entry + "&content=only-in-the-log").ok();
+        http.delete(CONFIG + entry).ok();
+        http.delete("/v3/admin/cs/history" + entry).ok();
         Await.until(
                 "the log is gone",
                 Duration.ofSeconds(30),
@@ -105,27 +104,28 @@ class BackupIT {
     @Tag("long")
     void aFullServerRestoresItsOwnBackupAndASmallerOneSaysWhatItNeeds() throws IOException, InterruptedException {
         try (TestServer server = TestServer.forkWithHeap(256, "--registry.limits.persistent-percent=35")) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             String content = "&content=" + "%E9%85%8D".repeat(100_000);
             int entries = 0;
-            while (http.post("/v1/cs/configs", "group=G&dataId=e" + entries + content)
+            while (http.body(Http.FORM, "group=G&dataId=e" + entries + content)
+                            .post("/v1/cs/configs")
                             .statusCode()
                     == 200) {
                 entries++;
             }
-            byte[] backup = Files.readAllBytes(download(server, 0));
+            byte[] backup = download(server);
             assertThat(backup.length).isGreaterThan(128 << 20);
             server.stop();
             server.deleteData();
             server.restart();
 
-            HttpResponse<String> restored = post(server, backup);
+            Response restored = post(server, backup);
 
             assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
-            assertThat(http.send("GET", "/v3/admin/cs/config/list?pageSize=1")).contains("\"totalCount\":" + entries);
+            assertThat(http.get("/v3/admin/cs/config/list?pageSize=1").ok()).contains("\"totalCount\":" + entries);
             server.stop();
             try (TestServer smaller = TestServer.forkWithHeap(160)) {
-                HttpResponse<String> refused = post(smaller, backup);
+                Response refused = post(smaller, backup);
                 assertThat(refused.statusCode()).isEqualTo(413);
                 assertThat(refused.body()).contains("bytes in memory", "registry.limits.persistent-percent");
             }
@@ -137,8 +137,9 @@ class BackupIT {
         byte[] damaged = whole.clone();
         damaged[whole.length / 2] ^= 1;
         Path bad = Files.write(directory.resolve("bad.backup"), damaged);
-        new AdminHttp(fresh)
-                .send("POST", "/v1/console/namespaces", "customNamespaceId", "mine", "namespaceName", "mine");
+        fresh.http()
+                .post("/v1/console/namespaces", "customNamespaceId", "mine", "namespaceName", "mine")
+                .ok();
 
         Ended occupied = command("restore", "--server=" + fresh.address(), file.toString());
         assertThat(occupied.status).isEqualTo(1);
@@ -149,7 +150,7 @@ class BackupIT {
                                 + " not all of them from this backup");
         assertThat(command("restore", "--server=" + fresh.address(), bad.toString()).output)
                 .contains("restore failed: " + bad + ": damaged (expected: content that fits its checksum)");
-        HttpResponse<String> call = post(fresh, damaged);
+        Response call = post(fresh, damaged);
         assertThat(call.statusCode()).isEqualTo(400);
         assertThat(call.body()).contains("backup: damaged (expected: content that fits its checksum)");
         assertThat(post(fresh, "hello".getBytes(StandardCharsets.UTF_8)).body())
@@ -169,7 +170,7 @@ class BackupIT {
         try (TestServer old = TestServer.start();
                 TestCluster cluster = TestCluster.start(3)) {
             for (int i = 0; i < 100; i++) {
-                register(new AdminHttp(old), "orders", i);
+                register(old.http(), "orders", i);
             }
             assertThat(command("backup", "--server=" + old.address(), file.toString()).status)
                     .isZero();
@@ -181,8 +182,9 @@ class BackupIT {
                 Await.until(
                         "all instances on " + node.address(),
                         Duration.ofSeconds(20),
-                        () -> new AdminHttp(node)
-                                .send("GET", "/v1/ns/instance/list", "serviceName", "orders")
+                        () -> node.http()
+                                .get("/v1/ns/instance/list", "serviceName", "orders")
+                                .ok()
                                 .contains("\"ip\":\"10.0.0.99\""));
             }
         }
@@ -192,7 +194,7 @@ class BackupIT {
     @Test
     void aBackupAmidWritesIsOfOneMoment() throws IOException, InterruptedException {
         try (TestServer server = TestServer.start()) {
-            AdminHttp http = new AdminHttp(server);
+            Http http = server.http();
             AtomicBoolean over = new AtomicBoolean();
             Thread writer = new Thread(() -> {
                 for (int i = 0; i < 250 && !over.get(); i++) {
@@ -203,7 +205,7 @@ class BackupIT {
             writer.start();
             int last = 0;
             for (int i = 0; i < 20; i++) {
-                String content = Files.readString(download(server, i), StandardCharsets.ISO_8859_1);
+                String content = new String(download(server), StandardCharsets.ISO_8859_1);
                 int first = content.split("of first", -1).length - 1;
                 int second = content.split("of second", -1).length - 1;
 
@@ -217,83 +219,87 @@ class BackupIT {
         }
     }
 
-    private static void fill(AdminHttp http) {
+    private static void fill(Http http) {
         for (int s = 0; s < SERVICES; s++) {
             for (int i = 0; i < INSTANCES; i++) {
                 register(http, "s" + s, i);
             }
         }
-        http.send("POST", CONFIG + RELEASED + "&content=plain");
-        http.send("POST", CONFIG + RELEASED + "&content=tagged&tag=blue");
-        http.send("PUT", CONFIG + "/gray" + RELEASED + "&content=gray&grayName=near&addresses=127.0.0.0/8");
-        http.send("POST", "/v1/console/namespaces", "customNamespaceId", "n1", "namespaceName", "one");
-        http.send("POST", "/v1/console/namespaces", "customNamespaceId", "n2", "namespaceName", "größer");
-        http.send("PUT", "/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", "12000", "debug", "false");
-        http.send(
-                "PUT", "/v1/ns/service", "serviceName", "s1", "protectThreshold", "0.25", "metadata", "{\"a\":\"b\"}");
-        http.send(
-                "PUT",
-                "/v1/ns/cluster",
-                "serviceName",
-                "s2",
-                "clusterName",
-                "DEFAULT",
-                "checkPort",
-                81,
-                "useInstancePort4Check",
-                false,
-                "healthChecker",
-                "{\"type\":\"NONE\"}");
-        http.send(
-                "PUT",
-                "/v1/ns/instance/metadata/batch",
-                "namespaceId",
-                "public",
-                "serviceName",
-                "DEFAULT_GROUP@@s3",
-                "consistencyType",
-                "persist",
-                "metadata",
-                "{\"set\":\"by an operator\"}");
+        http.post(CONFIG + RELEASED + "&content=plain").ok();
+        http.post(CONFIG + RELEASED + "&content=tagged&tag=blue").ok();
+        http.put(CONFIG + "/gray" + RELEASED + "&content=gray&grayName=near&addresses=127.0.0.0/8")
+                .ok();
+        http.post("/v1/console/namespaces", "customNamespaceId", "n1", "namespaceName", "one")
+                .ok();
+        http.post("/v1/console/namespaces", "customNamespaceId", "n2", "namespaceName", "größer")
+                .ok();
+        http.put("/v1/ns/operator/switches", "entry", "pushCacheMillis", "value", "12000", "debug", "false")
+                .ok();
+        http.put("/v1/ns/service", "serviceName", "s1", "protectThreshold", "0.25", "metadata", "{\"a\":\"b\"}")
+                .ok();
+        http.put(
+                        "/v1/ns/cluster",
+                        "serviceName",
+                        "s2",
+                        "clusterName",
+                        "DEFAULT",
+                        "checkPort",
+                        81,
+                        "useInstancePort4Check",
+                        false,
+                        "healthChecker",
+                        "{\"type\":\"NONE\"}")
+                .ok();
+        http.put(
+                        "/v1/ns/instance/metadata/batch",
+                        "namespaceId",
+                        "public",
+                        "serviceName",
+                        "DEFAULT_GROUP@@s3",
+                        "consistencyType",
+                        "persist",
+                        "metadata",
+                        "{\"set\":\"by an operator\"}")
+                .ok();
     }
 
-    private static void register(AdminHttp http, String service, int number) {
-        http.send(
-                "POST",
-                "/v1/ns/instance",
-                "serviceName",
-                service,
-                "ip",
-                "10.0.0." + number,
-                "port",
-                8080,
-                "weight",
-                number % 5 + 1,
-                "metadata",
-                "{\"number\":\"" + number + " of " + service + "\"}",
-                "ephemeral",
-                false);
+    private static void register(Http http, String service, int number) {
+        http.post(
+                        "/v1/ns/instance",
+                        "serviceName",
+                        service,
+                        "ip",
+                        "10.0.0." + number,
+                        "port",
+                        8080,
+                        "weight",
+                        number % 5 + 1,
+                        "metadata",
+                        "{\"number\":\"" + number + " of " + service + "\"}",
+                        "ephemeral",
+                        false)
+                .ok();
     }
 
     private static void assertSame(TestServer one, TestServer other) {
         for (int s = 0; s < SERVICES; s++) {
             assertThat(hosts(other, "s" + s)).isEqualTo(hosts(one, "s" + s));
         }
-        assertThat(new AdminHttp(other).send("GET", "/v1/ns/service", "serviceName", "s1"))
-                .isEqualTo(new AdminHttp(one).send("GET", "/v1/ns/service", "serviceName", "s1"));
+        assertThat(other.http().get("/v1/ns/service", "serviceName", "s1").ok())
+                .isEqualTo(one.http().get("/v1/ns/service", "serviceName", "s1").ok());
         for (String path : List.of(CONFIG, CONFIG + "/gray", "/v3/admin/cs/history/list")) {
-            assertThat(new AdminHttp(other).send("GET", path + RELEASED))
-                    .isEqualTo(new AdminHttp(one).send("GET", path + RELEASED));
+            assertThat(other.http().get(path + RELEASED).ok())
+                    .isEqualTo(one.http().get(path + RELEASED).ok());
         }
-        assertThat(new AdminHttp(other).send("GET", "/v1/cs/configs" + RELEASED))
-                .isEqualTo("gray");
+        assertThat(other.http().get("/v1/cs/configs" + RELEASED).ok()).isEqualTo("gray");
         assertThat(hosts(other, "s3")).contains("by an operator");
-        assertThat(new AdminHttp(other).send("GET", "/v1/ns/operator/switches"))
-                .contains("\"defaultPushCacheMillis\":12000");
+        assertThat(other.http().get("/v1/ns/operator/switches").ok()).contains("\"defaultPushCacheMillis\":12000");
     }
 
     private static String hosts(TestServer server, String service) {
-        String answer = new AdminHttp(server).send("GET", "/v1/ns/instance/list", "serviceName", service);
+        String answer = server.http()
+                .get("/v1/ns/instance/list", "serviceName", service)
+                .ok();
         // The time of the last change is each server's own.
         return answer.replaceAll("\"lastRefTime\":\\d+", "");
     }
@@ -321,22 +327,15 @@ class BackupIT {
         }
     }
 
-    private Path download(TestServer server, int number) throws IOException, InterruptedException {
-        HttpRequest request = Administrator.request(server.url("/v3/admin/core/ops/backup"))
-                .timeout(Duration.ofSeconds(30))
-                .build();
-        HttpResponse<Path> answer = HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofFile(directory.resolve("moment-" + number)));
-        assertThat(answer.statusCode()).isEqualTo(200);
-        return answer.body();
+    private static byte[] download(TestServer server) {
+        return server.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
     }
 
-    private static HttpResponse<String> post(TestServer server, byte[] body) throws IOException, InterruptedException {
-        HttpRequest request = Administrator.request(server.url(RESTORE))
+    private static Response post(TestServer server, byte[] body) {
+        return server.http()
                 .timeout(Duration.ofMinutes(5))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-                .build();
-        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+                .body(HttpRequest.BodyPublishers.ofByteArray(body))
+                .post(RESTORE);
     }
 
     private record Ended(int status, String output) {}

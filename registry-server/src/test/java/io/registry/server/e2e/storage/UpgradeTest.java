@@ -2,16 +2,14 @@ package io.registry.server.e2e.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
-import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,8 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class UpgradeTest {
-    private static final String RELEASED_LOGIN = "Basic "
-            + Base64.getEncoder().encodeToString("nacos:password of the release".getBytes(StandardCharsets.UTF_8));
+    private static final String RELEASED_LOGIN = Http.basic("nacos", "password of the release");
 
     static List<String> releases() {
         return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5", "/upgrade/072b05f2");
@@ -47,10 +44,7 @@ class UpgradeTest {
             assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
                     .as("audit log")
                     .contains("127.0.1.4");
-            new AdminHttp(server)
-                    .anonymous(HttpRequest.newBuilder(server.url("/v1/ns/service?serviceName=upgraded"))
-                            .header("Authorization", RELEASED_LOGIN)
-                            .POST(HttpRequest.BodyPublishers.noBody()));
+            server.http().header("Authorization", RELEASED_LOGIN).post("/v1/ns/service?serviceName=upgraded");
             assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
         }
     }
@@ -59,9 +53,9 @@ class UpgradeTest {
     @MethodSource("releases")
     void aReleasedBackupIsRestoredWhole(String release) throws IOException {
         try (TestServer server = TestServer.start(ReleasedData.NO_EXPIRY)) {
-            HttpResponse<String> restored = new AdminHttp(server)
-                    .anonymous(Administrator.request(server.url("/v3/admin/core/ops/restore"))
-                            .POST(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup"))));
+            Response restored = server.http()
+                    .body(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup")))
+                    .post("/v3/admin/core/ops/restore");
 
             assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
             assertReleasedState(server, release);
@@ -77,8 +71,9 @@ class UpgradeTest {
                             .isEqualTo(withoutTime(withEntryCounts(release, pathAndBody[1])));
                 });
         for (String user : List.of("snapshot", "tail")) {
-            assertThat(new AdminHttp(server)
-                            .post("/v1/auth/login", "username=" + user + "&password=password+of+" + user)
+            assertThat(server.http()
+                            .body(Http.FORM, "username=" + user + "&password=password+of+" + user)
+                            .post("/v1/auth/login")
                             .body())
                     .contains("accessToken");
         }
@@ -92,9 +87,7 @@ class UpgradeTest {
                 .hasSize(4)
                 .allSatisfy(line -> {
                     String[] userNameAndToken = line.split(" ", 3);
-                    HttpResponse<String> own = new AdminHttp(server)
-                            .anonymous(HttpRequest.newBuilder(server.url("/v3/auth/token/list"))
-                                    .header("Authorization", "Bearer " + userNameAndToken[2]));
+                    Response own = server.http().bearer(userNameAndToken[2]).get("/v3/auth/token/list");
                     assertThat(own.statusCode())
                             .as(own.body())
                             .isEqualTo(userNameAndToken[1].equals("kept") ? 200 : 403);
@@ -114,9 +107,7 @@ class UpgradeTest {
     }
 
     private static String get(TestServer server, String path) {
-        return new AdminHttp(server)
-                .anonymous(HttpRequest.newBuilder(server.url(path)).header("Authorization", RELEASED_LOGIN))
-                .body();
+        return server.http().header("Authorization", RELEASED_LOGIN).get(path).body();
     }
 
     private static byte[] resource(String release, String name) throws IOException {
