@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +93,10 @@ class StartScriptTest {
     @AfterEach
     void endServers() {
         started.forEach(Process::destroyForcibly);
+        awaitEndOfScript();
+    }
+
+    private void awaitEndOfScript() {
         Await.until(
                 "no process of the script is left",
                 WAIT_MAX,
@@ -136,6 +142,22 @@ class StartScriptTest {
 
         Await.until("only the script is left", WAIT_MAX, () -> bin.toFile().list().length == 1);
         assertThat(training.isAlive()).isFalse();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aServerThatHasEndedIsNotTakenForIdleBeforeItsParentReapsIt() throws Exception {
+        shortenSeconds();
+        Path out = directory.resolve("server.out");
+        ProcessBuilder parent =
+                new ProcessBuilder("sh", "-c", "sh \"$0\" </dev/null & exec /bin/sleep 300", script.toString());
+        parent.environment().putAll(variables);
+        started.add(parent.redirectOutput(out.toFile()).start());
+        Await.until("the server has run", WAIT_MAX, () -> out.toFile().length() > 0);
+
+        awaitEndOfScript();
+
+        assertThat(bin.toFile().list()).containsExactly("registry");
     }
 
     @Test
