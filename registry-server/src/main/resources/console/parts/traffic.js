@@ -123,9 +123,10 @@ function removeRule(rule) {
 }
 
 /** @param {ZoneSize} zone @param {boolean} nearby */
-function zoneState({spills, largeEnough, missingClusters}, nearby) {
+function zoneState({spills, largeEnough, missingClusters, missingRevisions}, nearby) {
   if (spills) return badge('warn', t('zoneSpills'));
   if (missingClusters) return badge('warn', t('zoneLacksClusters', missingClusters.join(', ')));
+  if (missingRevisions) return badge('warn', t('zoneLacksRevision'));
   return largeEnough
     ? badge('good', t(nearby ? 'zoneServesAlone' : 'zoneLargeEnough'))
     : badge('plain', t('zoneTooSmall'));

@@ -29,7 +29,7 @@
  * @typedef {{namespaceId: string, groupName?: string, serviceName?: string, nearby: boolean, minInstances: number,
  *   minPercent: number, warmUpSeconds: number}} TrafficRule
  * @typedef {{name: string, instances: number, callable: number, weight: number, largeEnough: boolean,
- *   spills: boolean, missingClusters?: string[]}} ZoneSize
+ *   spills: boolean, missingClusters?: string[], missingRevisions?: string[]}} ZoneSize
  * @typedef {{rule?: TrafficRule, zoneCount: number, zones: ZoneSize[], unzoned: number, neededWeight: number,
  *   warmingCount: number, warming: {ip: string, port: number, clusterName: string, weight: number,
  *   shownWeight: number, percent: number, started: boolean}[]}} TrafficStatus

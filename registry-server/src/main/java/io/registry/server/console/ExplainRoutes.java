@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Subset;
 import io.registry.server.core.service.Viewer;
 import io.registry.server.core.service.ZoneFilter;
 import io.registry.server.http.Access;
@@ -202,14 +203,15 @@ final class ExplainRoutes {
                                 : "");
             }
             case WARMING ->
-                name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and the weight is now "
-                        + view.warmed(instance).weight() + " of " + instance.weight() + ".";
+                name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and it now gets "
+ + Objects.requireNonNull(view.warming().get(instance.key())).percent() + "% of its share.";
             case SERVING -> {
                 ZoneFilter filter = view.zoneFilter(selection);
-                yield filter != null && filter.missingClusters().contains(instance.cluster())
-                        ? name + " has nearby=true, but zone " + filter.zone() + " has no serving instance of cluster "
-                                + instance.cluster() + "."
-                        : "";
+                Subset lacked = filter == null ? null : filter.borrowedFor(services.zones().of(instance), instance);
+                yield lacked == null
+                        ? ""
+                        : name + " has nearby=true, but zone " + view.zoneOf(selection.viewer()) + " has no serving instance of "
+                                + lacked + (view.warming().isEmpty() ? "." : " that has warmed up.");
             }
             default -> "";
         };
@@ -246,7 +248,7 @@ final class ExplainRoutes {
         }
         boolean warming = instance != null
                 && !selection.viewer().seesWhole()
-                && view.warmed(instance).weight() < instance.weight();
+                && view.warming().containsKey(instance.key());
         return warming ? Reason.WARMING : Reason.SERVING;
     }
 

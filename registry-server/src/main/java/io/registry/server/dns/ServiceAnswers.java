@@ -82,7 +82,8 @@ final class ServiceAnswers {
         List<Instance> callable = listed.snapshot().instances().stream()
                 .map(InstanceBytes::instance)
                 .filter(instance -> instance.healthy() && instance.weight() > 0)
-                .flatMap(instance -> replicas.getOrDefault(instance.key(), List.of(instance)).stream())
+                .flatMap(instance -> replicas.getOrDefault(instance.key(), List.of(instance)).stream()
+                        .map(replica -> replica.with(instance.weight(), true, replica.metadata())))
                 .toList();
         return InstanceRecords.of(callable, records);
     }
@@ -95,7 +96,6 @@ final class ServiceAnswers {
         return view.eurekaInstances().stream()
                 .map(view::withOverrides)
                 .filter(replica -> view.shows(replica, zoneFilter))
-                .map(view::warmed)
                 .filter(replica -> (replica.healthy() || unhealthyToo) && replica.enabled() && replica.weight() > 0)
                 .collect(Collectors.groupingBy(Instance::key));
     }

@@ -3,9 +3,11 @@ package io.registry.server.traffic;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
+import io.registry.server.core.service.Subset;
 import io.registry.server.core.service.Warming;
 import io.registry.server.core.service.ZoneSizes;
 import io.registry.server.http.Access;
@@ -32,7 +34,7 @@ final class StatusRoutes {
     /** Instances may name any number of zones, and all may be new. */
     private static final int ROWS_MAX = 1_000;
 
-    private static final int CLUSTERS_MAX = 10;
+    private static final int SUBSETS_MAX = 10;
 
     /**
      * The traffic of a service. The lists hold the first rows.
@@ -57,6 +59,7 @@ final class StatusRoutes {
      * @param largeEnough whether it could serve its consumers alone, also while {@code nearby} is off
      * @param spills whether {@code nearby} is on, and its consumers are shown other zones that can be called
      * @param missingClusters the first of those that a zone that is large enough has to call elsewhere; absent if none
+     * @param missingRevisions the same for the revisions of Dubbo's providers
      */
     record ZoneSize(
             String name,
@@ -65,12 +68,14 @@ final class StatusRoutes {
             double weight,
             boolean largeEnough,
             boolean spills,
-            @Nullable List<String> missingClusters) {}
+            @Nullable List<String> missingClusters,
+            @Nullable List<String> missingRevisions) {}
 
     /**
      * An instance that has not reached its weight.
      *
      * @param weight the one that it will reach
+     * @param shownWeight the one in the lists, where the weights of the others are multiplied meanwhile
      * @param started false while it cannot be called yet
      */
     record WarmingRow(
@@ -115,13 +120,12 @@ final class StatusRoutes {
                 view.instances().stream()
                         .filter(each -> warming.containsKey(each.key()))
                         .limit(ROWS_MAX)
-                        .map(each -> row(each, Objects.requireNonNull(warming.get(each.key()))))
+                        .map(each -> row(view, each, Objects.requireNonNull(warming.get(each.key()))))
                         .toList()));
     }
 
     private static ZoneSize row(String zone, ZoneSizes sizes) {
         ZoneSizes.Size size = sizes.of(zone);
-        Set<String> missing = sizes.isLargeEnough(zone) ? sizes.missingClusters(zone) : Set.of();
         return new ZoneSize(
                 zone,
                 size.instances(),
@@ -129,18 +133,29 @@ final class StatusRoutes {
                 rounded(size.weight()),
                 sizes.isLargeEnough(zone),
                 sizes.spills(zone),
-                missing.isEmpty()
-                        ? null
-                        : missing.stream().sorted().limit(CLUSTERS_MAX).toList());
+                missing(zone, sizes, Subset.Kind.CLUSTER),
+                missing(zone, sizes, Subset.Kind.DUBBO_REVISION));
     }
 
-    private static WarmingRow row(Instance instance, Warming warming) {
+    private static @Nullable List<String> missing(String zone, ZoneSizes sizes, Subset.Kind kind) {
+        Set<Subset> missing = sizes.isLargeEnough(zone) ? sizes.missing(zone, kind::equals) : Set.of();
+        return missing.isEmpty()
+                ? null
+                : missing.stream()
+                        .map(Subset::name)
+                        .sorted()
+                        .limit(SUBSETS_MAX)
+                        .map(UntrustedText::truncate)
+                        .toList();
+    }
+
+    private static WarmingRow row(ServiceView view, Instance instance, Warming warming) {
         return new WarmingRow(
                 instance.ip(),
                 instance.port(),
                 instance.cluster(),
                 instance.weight(),
-                warming.applyTo(instance).weight(),
+                view.warmed(instance).weight(),
                 warming.percent(),
                 warming.sinceMillis() != null);
     }

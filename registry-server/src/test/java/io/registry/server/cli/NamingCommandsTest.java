@@ -99,7 +99,7 @@ class NamingCommandsTest {
         assertThat(shell.ok("traffic show G1@@orders").replaceAll(" +", " "))
                 .contains(
                         "nearby from 1 instances and 70%, warm-up 3600s",
-                        "cli-east 1 1 1.0 large enough", "cli-west 0 0 0.0 spills", "127.62.1.2:80 0.1 1.0");
+                        "cli-east 1 1 1.0 large enough", "cli-west 0 0 0.0 spills", "127.62.1.2:80 2.0 1.0 10%");
         client.batch(
                 "stock",
                 List.of(

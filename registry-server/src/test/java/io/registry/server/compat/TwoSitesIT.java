@@ -260,9 +260,11 @@ class TwoSitesIT {
                         "admin/ns/zone?name=site-" + zone + "&networks=127." + (zone + 1) + ".0.0/16,"
                                 + members(zone, "/32") + clients);
             }
+            // Churn would keep the other services cold, and so spilling.
+            api.call("PUT", "admin/ns/traffic?namespaceId=public&nearby=true&minInstances=1&minPercent=0");
             api.call(
                     "PUT",
-                    "admin/ns/traffic?namespaceId=public&nearby=true&minInstances=1&minPercent=0&warmUpSeconds=10");
+                    "admin/ns/traffic?serviceName=stock&nearby=true&minInstances=1&minPercent=0&warmUpSeconds=10");
             provider = connect();
             consumer = connect();
             stock = Stream.generate(this::newIp).limit(12).collect(Collectors.toSet());

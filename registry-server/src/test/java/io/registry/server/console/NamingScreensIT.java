@@ -81,7 +81,7 @@ class NamingScreensIT extends BrowserSuite {
         tab.confirm().seesRow("east", "Serves alone");
 
         api.register("near", "127.47.1.2", "&ephemeral=false");
-        tab.seesRow("127.47.1.2", "0.1 of 1").seesRow("west", "Spills").checkAccessibility("en-traffic");
+        tab.seesRow("127.47.1.2", "1, shown as 2").seesRow("west", "Spills").checkAccessibility("en-traffic");
         tab.row("west").getByText("Drain").click();
         tab.sees("Instances now: 1").confirm().seesRow("west", "Drained");
         tab.go("address")

@@ -120,6 +120,7 @@ final class NamingChecks {
                     + " what is older than revision " + revision + ": " + reported);
         }
         sentRevision.put(spoken, Math.max(revision, reported.revision()));
+        TrafficChecks.check(world, process, service);
         if (world.plan().gentle()) {
             checkNoInstanceIsMissing(link, service, reported);
             checkNoRemovedInstanceIsListed(link, service, reported);

@@ -19,6 +19,9 @@ record ReportedList(long revision, long lastRefTime, Map<String, String> instanc
 
     static final String WARMING = "~";
 
+    /** What a warm-up shows of the weight 1. */
+    private static final List<Double> STEPS = List.of(2.0, 5.0, 10.0, 15.0);
+
     private static final String VERSION = "version";
     private static final String UNHEALTHY = "!";
 
@@ -43,7 +46,7 @@ record ReportedList(long revision, long lastRefTime, Map<String, String> instanc
     static Map<String, String> versions(List<Instance> shown) {
         Map<String, String> versions = new TreeMap<>();
         for (Instance instance : shown) {
-            String mark = (instance.healthy() ? "" : UNHEALTHY) + (instance.weight() < 1 ? WARMING : "");
+            String mark = (instance.healthy() ? "" : UNHEALTHY) + (STEPS.contains(instance.weight()) ? WARMING : "");
             versions.put(instance.address(), instance.metadata().get(VERSION) + mark);
         }
         return versions;

@@ -30,7 +30,7 @@ final class SdkModel {
 
     private static final long RECONNECT_MILLIS_MAX = 3_000;
     private static final long CALL_MILLIS_MAX = 3_000;
-    private static final int PORT = 9_000;
+    static final int PORT = 9_000;
 
     private enum About {
         PUBLICATION,

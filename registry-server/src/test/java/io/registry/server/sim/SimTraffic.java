@@ -2,37 +2,43 @@ package io.registry.server.sim;
 
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.LocalState;
+import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.persistent.OverrideTarget;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.persistent.TrafficRule;
 import io.registry.server.core.persistent.Zone;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 
 /**
  * The zones and rules of a run. They stand in for the Raft log: each process applies them in order, after a delay of its own.
- * All instances of the simulation have the weight 1.
+ * Instances register with the weight 1; under zones, overrides give some another weight and a revision of Dubbo's.
  */
 final class SimTraffic {
 
     static final int WARM_UP_SECONDS = 8;
+    static final List<String> ZONES = List.of("a", "b", "c");
+    static final String REVISION = "dubbo.metadata.revision";
 
     private static final long CHANGE_MILLIS_MAX = 30_000;
     private static final long APPLY_MILLIS_MAX = 3_000;
     private static final int HOSTS = 32;
-    private static final List<String> ZONES = List.of("a", "b", "c");
+    private static final List<Double> WEIGHTS = List.of(1.0, 1.0, 1.0, 3.0, 3.0, 700.0, 10_000.0);
 
     private final NamingWorld world;
     private final Chance chance;
     private final List<PersistentCommand> log = new ArrayList<>();
     private final Map<NodeProcess, Integer> applied = new WeakHashMap<>();
     private final Map<String, String> zoneByIp = new TreeMap<>();
+    private final Map<String, Double> weightByAddress = new TreeMap<>();
+    private final Map<String, String> revisionByAddress = new TreeMap<>();
     private TrafficRule rule = TrafficRule.NONE;
     private boolean changing;
 
@@ -50,7 +56,25 @@ final class SimTraffic {
     void start() {
         changing = true;
         setZones();
+        varyInstances();
+        commit(new PersistentCommand.PutService(
+                NamingWorld.service(0), new ServiceMetadata(true, 0.6f, Map.of(), Selector.NONE)));
         change();
+    }
+
+    private void varyInstances() {
+        for (int host = 0; host < world.plan().sdks(); host++) {
+            String ip = "10.0.0." + host;
+            double weight = chance.pick(WEIGHTS);
+            String revision = chance.pick(List.of("old", "new"));
+            weightByAddress.put(ip + ":" + SdkModel.PORT, weight);
+            revisionByAddress.put(ip + ":" + SdkModel.PORT, revision);
+            InstanceOverride override =
+                    new InstanceOverride(weight, null, Map.of(REVISION, revision), 0, InstanceOverride.NEVER);
+            world.services()
+                    .forEach(service -> commit(new PersistentCommand.PutOverride(
+                            service, OverrideTarget.address(ip, SdkModel.PORT), override)));
+        }
     }
 
     void stop() {
@@ -121,19 +145,33 @@ final class SimTraffic {
     /** Returns what the manual promises a consumer, given all instances by address. */
     Map<String, String> shownTo(String consumerIp, Map<String, String> all) {
         String zone = zoneByIp.get(consumerIp);
-        List<String> zones = all.keySet().stream()
-                .map(this::zoneOf)
-                .filter(each -> !each.isEmpty())
-                .toList();
-        int own = Collections.frequency(zones, zone);
-        boolean alone = rule.nearby()
-                && own >= rule.minInstances()
-                && 100 * own * Set.copyOf(zones).size() >= rule.minPercent() * zones.size();
+        List<String> zoned =
+                all.keySet().stream().filter(each -> !zoneOf(each).isEmpty()).toList();
+        List<String> own =
+                zoned.stream().filter(each -> zoneOf(each).equals(zone)).toList();
+        long zones = zoned.stream().map(this::zoneOf).distinct().count();
+        if (!rule.nearby()
+                || own.size() < rule.minInstances()
+                || 100 * weight(own) * zones < rule.minPercent() * weight(zoned)) {
+            return all;
+        }
         Map<String, String> shown = new TreeMap<>(all);
-        shown.keySet()
-                .removeIf(address ->
-                        alone && !zoneOf(address).isEmpty() && !zoneOf(address).equals(zone));
+        shown.keySet().removeIf(address -> zoned.contains(address) && !own.contains(address));
+        List<String> revisions = shown.keySet().stream()
+                .map(each -> revisionByAddress.getOrDefault(each, ""))
+                .toList();
+        all.forEach((address, version) -> {
+            if (revisionByAddress.containsKey(address) && !revisions.contains(revisionByAddress.get(address))) {
+                shown.put(address, version);
+            }
+        });
         return shown;
+    }
+
+    private double weight(List<String> addresses) {
+        return addresses.stream()
+                .mapToDouble(each -> weightByAddress.getOrDefault(each, 1.0))
+                .sum();
     }
 
     private String zoneOf(String address) {

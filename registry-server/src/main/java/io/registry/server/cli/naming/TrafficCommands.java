@@ -115,7 +115,8 @@ public final class TrafficCommands {
                     new Table()
                             .column("WARMING", row -> Address.of(row).toString())
                             .column("SHOWN", "/shownWeight")
-                            .column("WEIGHT", "/weight"));
+                            .column("WEIGHT", "/weight")
+                            .column("SHARE", row -> Json.text(row, "percent") + "%"));
             return 0;
         }
 
@@ -125,6 +126,9 @@ public final class TrafficCommands {
                         .valueStream()
                         .map(JsonNode::asString)
                         .collect(Collectors.joining(",", "large enough, but lacks cluster ", ""));
+            }
+            if (zone.has("missingRevisions")) {
+                return "large enough, but lacks a Dubbo revision";
             }
             return zone.path("spills").asBoolean(false)
                     ? "spills"

@@ -251,7 +251,7 @@ public final class ConnectionOperator {
     }
 
     private InstanceBytes encode(ServiceKey service, Instance instance) {
-        return InstanceBytes.of(acceptance.accept(instance, service), service);
+        return InstanceBytes.of(acceptance.accept(services.asMeant(service, instance), service), service);
     }
 
     /** Subscribes and returns the current instances, see {@link PushService#subscribe}. */

@@ -73,7 +73,8 @@ public final class InstanceOperator {
     }
 
     /** Registers an instance, replacing the one at the same address. One of Eureka's replaces only itself. */
-    public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance instance) {
+    public CompletionStage<@Nullable Void> register(Origin origin, ServiceKey service, Instance written) {
+        Instance instance = services.asMeant(service, written);
         if (instance.ephemeral()) {
             return done(router.run(heartbeats.registration(origin, service, instance)));
         }
@@ -234,8 +235,9 @@ public final class InstanceOperator {
         Instance without = Objects.requireNonNull(view.underIncarnation(key));
         Map<String, String> other = new LinkedHashMap<>(metadata);
         other.entrySet().removeAll(without.metadata().entrySet());
+        double meant = view.meantWeight(key, weight);
         InstanceOverride override = new InstanceOverride(
-                weight == without.weight() ? null : weight,
+                meant == without.weight() ? null : meant,
                 enabled == without.enabled() ? null : enabled,
                 other,
                 clock.wallMillis(),
@@ -252,10 +254,13 @@ public final class InstanceOperator {
     public CompletionStage<@Nullable Void> patch(ServiceKey service, InstanceRef instance, InstancePatch patch) {
         InstanceAcceptance.checkPatch(patch);
         return log.whenCurrent(() -> {
-            OverrideTarget target =
-                    OverrideTarget.incarnation(detail(service, instance).key());
+            InstanceKey key = detail(service, instance).key();
+            OverrideTarget target = OverrideTarget.incarnation(key);
             overrides.checkRoom(service, target);
-            return overrides.patch(service, target, patch);
+            Double weight = patch.weight();
+            Double meant =
+                    weight == null ? null : services.viewOrAbsent(service).meantWeight(key, weight);
+            return overrides.patch(service, target, new InstancePatch(meant, patch.enabled(), patch.metadata()));
         });
     }
 

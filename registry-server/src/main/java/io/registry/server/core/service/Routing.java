@@ -1,5 +1,6 @@
 package io.registry.server.core.service;
 
+import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.server.core.persistent.TrafficRule;
 import org.pcollections.TreePMap;
@@ -21,6 +22,12 @@ record Routing(TrafficRule rule, Zones zones, TreePMap<InstanceKey, Warming> war
                         next.nearby() ? nextZones : Zones.NONE,
                         next.warmUpSeconds() > 0 ? warming : TreePMap.empty())
                 : NONE;
+    }
+
+    /** Returns the part of its share that an instance gets. */
+    int percent(Instance instance) {
+        Warming found = warming.isEmpty() ? null : warming.get(instance.key());
+        return found == null ? WeightScale.FULL_PERCENT : found.percent();
     }
 
     Routing with(TreePMap<InstanceKey, Warming> nextWarming) {

@@ -1,6 +1,7 @@
 package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
+import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
@@ -13,6 +14,7 @@ import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.client.InstanceBytes;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Publication;
 import io.registry.server.core.client.Published;
 import io.registry.server.core.client.ReplicaListeners;
@@ -117,6 +119,23 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     public ServiceView viewOrAbsent(ServiceKey key) {
         ServiceView view = view(key);
         return view == null ? ServiceView.absent(key) : view;
+    }
+
+    /** Returns a caller's instance with the weight that it {@linkplain ServiceView#meantWeight means}. From any thread. */
+    public Instance asMeant(ServiceKey key, Instance written) {
+        ServiceEntry entry = byKey.get(key);
+        if (entry == null || entry.state().routing().warming().isEmpty() || MirrorIds.isCopy(written)) {
+            return written;
+        }
+        InstanceKey instance = written.key();
+        // A first or a repeated registration echoes nothing, and needs no view.
+        if (!entry.state()
+                .anyMatch(
+                        each -> each.weight() != written.weight() && each.key().equals(instance))) {
+            return written;
+        }
+        return written.with(
+                entry.view().meantWeight(instance, written.weight()), written.enabled(), written.metadata());
     }
 
     /** Interns a key: returns the index's own object if the service exists, otherwise the argument. */

@@ -79,6 +79,16 @@ record ServiceState(
         return keys;
     }
 
+    /** Returns whether a list with so many healthy instances shows all as healthy. */
+    boolean reachesThreshold(int healthy, int instances) {
+        ServiceMetadata metadata = stored.metadata();
+        // Float precision matches Nacos. A service without metadata has no protection threshold.
+        return metadata != null
+                && instances > 0
+                && metadata.protectThreshold() >= 0
+                && (float) healthy / instances <= metadata.protectThreshold();
+    }
+
     /** Tests the visible instances as they were registered, without building a view. */
     boolean anyMatch(Predicate<Instance> test) {
         return ephemeral

@@ -70,6 +70,7 @@ public final class ServiceView {
     private volatile @Nullable ServicePayload whole;
     private volatile @Nullable PastView past;
     private volatile @Nullable ZonedInstances zoned;
+    private volatile @Nullable WeightScale scale;
 
     /** Creates a view; {@code times} is null if the service does not exist. */
     ServiceView(ServiceKey key, ServiceState state, @Nullable SentTimes times) {
@@ -312,12 +313,12 @@ public final class ServiceView {
         }
         boolean choosesLater =
                 selection.clusters().isEmpty() && selection.viewer().filtersClusters();
-        return new ZoneFilter(zone, choosesLater ? sizes.missingClusters(zone) : Set.of());
+        return new ZoneFilter(zone, sizes.missing(zone, kind -> choosesLater || kind != Subset.Kind.CLUSTER));
     }
 
     /** Returns whether an instance is shown to the consumers that have this {@link #zoneFilter}. */
     public boolean shows(Instance instance, @Nullable ZoneFilter filter) {
-        return filter == null || filter.shows(state.routing().zones().of(instance), instance.cluster());
+        return filter == null || filter.shows(state.routing().zones().of(instance), instance);
     }
 
     /** Returns the sizes by which the rule decides for consumers of all clusters. */
@@ -327,7 +328,7 @@ public final class ServiceView {
 
     /** Returns the sizes under any rule and zones. Counts all instances on each call. */
     public ZoneSizes zoneSizes(TrafficRule rule, Zones zones) {
-        return new ZonedInstances(all(), rule, zones, state.retained()).sizes(clusters());
+        return new ZonedInstances(all(), rule, zones, state).sizes(clusters());
     }
 
     /** Returns the listed instances that have not reached their weight, in the order of the list. */
@@ -344,16 +345,53 @@ public final class ServiceView {
         return found;
     }
 
-    /** Returns an instance with the weight that consumers are shown. */
+    /** Returns an instance with the weight that it has in a list in which it, or another one, warms up. */
     public Instance warmed(Instance instance) {
-        Warming warming = state.routing().warming().get(instance.key());
-        return warming == null ? instance : warming.applyTo(instance);
+        if (state.routing().warming().isEmpty()) {
+            return instance;
+        }
+        double weight = scale().apply(instance.weight(), state.routing().percent(instance));
+        return instance.with(weight, instance.enabled(), instance.metadata());
+    }
+
+    /**
+     * Returns the weight that a caller means. Clients send back a whole instance to change one field, so the weight that a
+     * warm-up shows, or showed a step ago, stands for the one that the instance has.
+     */
+    public double meantWeight(InstanceKey key, double written) {
+        if (state.routing().warming().isEmpty()) {
+            return written;
+        }
+        Instance listed = instance(key.ip(), key.port(), key.cluster());
+        if (listed == null || !anyWarmsUp(all())) {
+            return written;
+        }
+        Warming warming = state.routing().warming().get(key);
+        boolean echoed = written == warmed(listed).weight()
+                || (warming != null && written == scale().apply(listed.weight(), warming.previousPercent()));
+        return echoed ? listed.weight() : written;
+    }
+
+    private boolean anyWarmsUp(List<InstanceBytes> listed) {
+        return listed.stream()
+                .map(InstanceBytes::instance)
+                .anyMatch(
+                        each -> takesTraffic(each) && state.routing().warming().containsKey(each.key()));
+    }
+
+    private WeightScale scale() {
+        WeightScale made = scale;
+        if (made == null) {
+            made = WeightScale.of(all());
+            scale = made;
+        }
+        return made;
     }
 
     private ZonedInstances zoned() {
         ZonedInstances made = zoned;
         if (made == null) {
-            made = new ZonedInstances(all(), rule(), state.routing().zones(), state.retained());
+            made = new ZonedInstances(all(), rule(), state.routing().zones(), state);
             zoned = made;
         }
         return made;
@@ -406,16 +444,15 @@ public final class ServiceView {
                 filter == null || filter.zone() == null ? all() : zoned().shownBy(filter.zone())) {
             Instance instance = candidate.instance();
             if (instance.enabled() && (filter == null || filter.takes(instance))) {
-                chosen.add(filter != null && filter.warm() ? warmed(candidate) : candidate);
+                chosen.add(candidate);
                 healthy += instance.healthy() ? 1 : 0;
             }
         }
-        ServiceMetadata metadata = metadata();
-        // Float precision matches Nacos. A service without metadata has no protection threshold.
-        boolean protect = metadata != null
-                && !chosen.isEmpty()
-                && metadata.protectThreshold() >= 0
-                && (float) healthy / chosen.size() <= metadata.protectThreshold();
+        // Other lists keep their weights, so a warm-up in one zone sends no push to the others.
+        if (filter != null && filter.warm() && anyWarmsUp(chosen)) {
+            chosen.replaceAll(this::warmed);
+        }
+        boolean protect = state.reachesThreshold(healthy, chosen.size());
         if (protect) {
             chosen.replaceAll(instance -> InstanceBytes.of(instance.instance().withHealthy(true), key));
         }

@@ -1,7 +1,5 @@
 package io.registry.server.core.service;
 
-import io.registry.api.model.Instance;
-import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Warming(@Nullable Long sinceMillis, int step) {
 
-    /** The share of the registered weight in each quarter of the warm-up. */
+    /** The part of its share that an instance gets in each quarter of the warm-up. */
     private static final int[] PERCENT = {10, 25, 50, 75};
 
     static final int STEPS = PERCENT.length;
@@ -21,11 +19,8 @@ public record Warming(@Nullable Long sinceMillis, int step) {
         return PERCENT[step];
     }
 
-    /** Returns the instance with the weight of this step. */
-    public Instance applyTo(Instance instance) {
-        double weight = BigDecimal.valueOf(instance.weight())
-                .multiply(BigDecimal.valueOf(percent(), 2))
-                .doubleValue();
-        return instance.with(weight, instance.enabled(), instance.metadata());
+    /** Returns the share of the step before this one, or of the first. */
+    int previousPercent() {
+        return PERCENT[Math.max(0, step - 1)];
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.core.service;
 
-import io.registry.api.model.InstanceKey;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.persistent.TrafficRule;
 import java.util.ArrayList;
@@ -22,20 +21,20 @@ final class ZonedInstances {
     private final List<InstanceBytes> instances;
     private final List<String> zones;
     private final TrafficRule rule;
-    private final Set<InstanceKey> retained;
+    private final ServiceState state;
     private final Map<Set<String>, ZoneSizes> sizes = new ConcurrentHashMap<>(2);
 
-    ZonedInstances(List<InstanceBytes> instances, TrafficRule rule, Zones index, Set<InstanceKey> retained) {
+    ZonedInstances(List<InstanceBytes> instances, TrafficRule rule, Zones index, ServiceState state) {
         this.instances = instances;
         this.zones = instances.stream().map(each -> index.of(each.instance())).toList();
         this.rule = rule;
-        this.retained = retained;
+        this.state = state;
     }
 
     ZoneSizes sizes(Set<String> clusters) {
         ZoneSizes known = sizes.get(clusters);
         if (known == null) {
-            known = new ZoneSizes(rule, instances, zones, each -> clusters.contains(each.cluster()), retained);
+            known = new ZoneSizes(rule, instances, zones, each -> clusters.contains(each.cluster()), state);
             if (sizes.size() < CHOICES_MAX) {
                 sizes.put(clusters, known);
             }
@@ -46,7 +45,7 @@ final class ZonedInstances {
     List<InstanceBytes> shownBy(ZoneFilter filter) {
         List<InstanceBytes> shown = new ArrayList<>();
         for (int i = 0; i < instances.size(); i++) {
-            if (filter.shows(zones.get(i), instances.get(i).instance().cluster())) {
+            if (filter.shows(zones.get(i), instances.get(i).instance())) {
                 shown.add(instances.get(i));
             }
         }

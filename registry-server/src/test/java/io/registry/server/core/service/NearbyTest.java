@@ -9,6 +9,8 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Namespace;
+import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.persistent.Traffic;
 import io.registry.server.core.persistent.TrafficRule;
 import io.registry.server.core.persistent.Zone;
@@ -18,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
@@ -135,6 +138,75 @@ class NearbyTest extends TrafficFixture {
         assertThat(core.shown(orders)).as("retained").hasSize(16);
         assertThat(shown(EAST)).containsAll(east).containsAll(west);
         assertThat(shown(WEST)).hasSameElementsAs(west);
+    }
+
+    @Test
+    void aZoneIsShownTheDubboRevisionsThatItLacks() {
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 0));
+        register("a", dubbo("10.1.0.1", "old"));
+        register("b", dubbo("10.2.0.1", "old"));
+        register("c", dubbo("10.2.0.2", "new").withCluster("west"));
+        assertThat(shown(EAST)).containsExactly("10.1.0.1", "10.2.0.2");
+        assertThat(shown(WEST)).containsExactly("10.2.0.1", "10.2.0.2");
+
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 60));
+        register("d", dubbo("10.1.0.2", "new"));
+        assertThat(shown(EAST)).containsExactly("10.1.0.1", "10.2.0.2", "10.1.0.2");
+        pass(61_000);
+        assertThat(shown(EAST)).containsExactly("10.1.0.1", "10.1.0.2");
+    }
+
+    private static Instance dubbo(String ip, String revision) {
+        return Instance.builder(ip, 80)
+                .metadata("dubbo.metadata.revision", revision)
+                .build();
+    }
+
+    @Test
+    void aColdZoneSpillsUntilItIsWarmAndTheOthersGetNoPush() {
+        register("10.2.0.", 10);
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 60));
+        CoreFixture.Receiver west = subscribe("consumer", WEST);
+
+        register("10.1.0.", 1);
+
+        pass(59_000);
+        assertThat(shown(EAST)).hasSize(11);
+        pass(2_000);
+        assertThat(shown(EAST)).containsExactly("10.1.0.1");
+        assertThat(take(west)).isEmpty();
+    }
+
+    @Test
+    void ofZonesThatAllWarmUpOnlyThoseBehindSpill() {
+        traffic.putRule(orders, new TrafficRule(true, 1, 0, 60));
+        register("10.2.0.", 1);
+        pass(10_000);
+        register("10.1.0.", 1);
+        assertThat(shown(EAST)).containsExactly("10.1.0.1");
+
+        pass(6_000);
+
+        assertThat(shown(EAST)).containsExactly("10.1.0.1", "10.2.0.1");
+        assertThat(shown(WEST)).containsExactly("10.2.0.1");
+    }
+
+    @Test
+    void aZoneAtTheProtectionThresholdSpills() {
+        List<String> east = register("10.1.0.", 10);
+        register("10.2.0.", 10);
+        core.operators.services().update(orders, new ServiceMetadata(true, 0.6f, Map.of(), Selector.NONE));
+        traffic.putRule(orders, NEARBY);
+        east.subList(0, 3).forEach(ip -> register(ip, instance(ip, 80).withHealthy(false)));
+        assertThat(shown(EAST)).hasSameElementsAs(east);
+
+        register(east.get(3), instance(east.get(3), 80).withHealthy(false));
+
+        assertThat(core.discovery.instances(orders, Selection.of("", EAST)))
+                .hasSize(20)
+                .filteredOn(Instance::healthy)
+                .hasSize(16);
+        assertThat(shown(WEST)).hasSize(10);
     }
 
     @Test

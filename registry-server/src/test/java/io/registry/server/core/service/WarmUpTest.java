@@ -8,6 +8,8 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.DrainOperator;
+import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.persistent.Drain;
@@ -19,6 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SuppressWarnings("FutureReturnValueIgnored") // on manual time every stage is complete when the call returns
 class WarmUpTest extends TrafficFixture {
@@ -53,10 +58,10 @@ class WarmUpTest extends TrafficFixture {
             }
             toMirror += take(mirror).size();
             assertThat(weight(Viewer.WHOLE)).isEqualTo(0.7);
-            assertThat(weight(EAST) < 0.7).as("after %d s", 2 * second).isEqualTo(second < 30);
+            assertThat(weight(EAST) != 0.7).as("after %d s", 2 * second).isEqualTo(second < 30);
         }
 
-        assertThat(pushed).containsExactly(0.07, 0.175, 0.35, 0.525, 0.7);
+        assertThat(pushed).containsExactly(1.4, 3.5, 7.0, 10.5, 0.7);
         assertThat(toMirror).isEqualTo(1);
     }
 
@@ -91,7 +96,7 @@ class WarmUpTest extends TrafficFixture {
         core.operators.drains().remove(host.id());
 
         pass(14_000);
-        assertThat(weight(EAST)).isEqualTo(0.07);
+        assertThat(weight(EAST)).isEqualTo(1.4);
         pass(47_000);
         assertThat(weight(EAST)).isEqualTo(0.7);
     }
@@ -102,7 +107,7 @@ class WarmUpTest extends TrafficFixture {
         pass(31_000);
         register("second", NEW);
         lose("first");
-        assertThat(weight(EAST)).isEqualTo(0.35);
+        assertThat(weight(EAST)).isEqualTo(7.0);
         pass(30_000);
 
         lose("second");
@@ -113,7 +118,7 @@ class WarmUpTest extends TrafficFixture {
         lose("third");
         pass(6_000);
         register("fourth", NEW);
-        assertThat(weight(EAST)).isEqualTo(0.07);
+        assertThat(weight(EAST)).isEqualTo(1.4);
     }
 
     @Test
@@ -125,7 +130,7 @@ class WarmUpTest extends TrafficFixture {
         pass(4_000);
         register("second", NEW);
 
-        assertThat(weight(EAST)).isEqualTo(0.175);
+        assertThat(weight(EAST)).isEqualTo(3.5);
         pass(35_000);
         assertThat(weight(EAST)).isEqualTo(0.7);
     }
@@ -153,7 +158,7 @@ class WarmUpTest extends TrafficFixture {
     void anOverriddenWeightIsWarmedAndRemovingTheRuleEndsIt() {
         register("new", NEW);
         core.operators.overrides().set(orders, OverrideTarget.address(IP, 80), new InstancePatch(5.0, null, null), 0);
-        assertThat(weight(EAST)).isEqualTo(0.5);
+        assertThat(weight(EAST)).isEqualTo(10);
 
         traffic.removeRule(orders);
         assertThat(weight(EAST)).isEqualTo(5);
@@ -184,11 +189,67 @@ class WarmUpTest extends TrafficFixture {
 
         assertThat(core.discovery.instances(stock, selection))
                 .extracting(Instance::weight)
-                .containsExactly(0.1);
+                .containsExactly(2.0);
         pass(4_100);
         assertThat(core.discovery.instances(stock, selection))
                 .extracting(Instance::weight)
                 .containsExactly(1.0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, 20, 2, 5, 10, 15",
+        "500, 3, 10000, 6, 15, 30, 45",
+        "3000, 3, 9000, 1, 2, 4, 7",
+        "10000, 10000, 10000, 1000, 2500, 5000, 7500",
+        "10000, 1, 10000, 1, 1, 1, 1"
+    })
+    void wholeWeightsStayWholeAndInRange(
+            double old, double added, double shown, double first, double second, double third, double fourth) {
+        deregister("10.1.0.2");
+        register("10.1.0.1", Instance.builder("10.1.0.1", 80).weight(old).build());
+        register("new", Instance.builder(IP, 80).weight(added).build());
+
+        for (double step : List.of(first, second, third, fourth)) {
+            assertThat(weights()).containsExactly(shown, step);
+            pass(15_100);
+        }
+        assertThat(weights()).containsExactly(old, added);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"connection", "http", "update", "patch"})
+    void aShownWeightThatIsWrittenBackChangesNothing(String way) {
+        traffic.putRule(orders, new TrafficRule(false, 2, 70, 20));
+        register(IP, instance(IP, 80));
+        List<Instance> read = core.discovery.instances(orders, Selection.of("", EAST));
+
+        read.forEach(each -> write(way, each));
+        assertThat(weights()).containsExactlyInAnyOrder(20.0, 20.0, 2.0);
+        pass(6_000);
+        read.forEach(each -> write(way, each));
+        assertThat(weights()).containsExactlyInAnyOrder(20.0, 20.0, 5.0);
+
+        write(way, Instance.builder(IP, 80).weight(3).build());
+        traffic.removeRule(orders);
+        assertThat(weights()).containsExactlyInAnyOrder(1.0, 1.0, 3.0);
+    }
+
+    private void write(String way, Instance instance) {
+        InstanceOperator instances = core.operators.instances();
+        InstanceRef named = new InstanceRef(instance.ip(), instance.port(), null, null);
+        switch (way) {
+            case "connection" -> register(instance.ip(), instance);
+            case "http" -> instances.register(CoreFixture.CALLER, orders, instance);
+            case "update" -> instances.update(orders, named, instance.weight(), true, instance.metadata());
+            default -> instances.patch(orders, named, new InstancePatch(instance.weight(), null, null));
+        }
+    }
+
+    private List<Double> weights() {
+        return core.discovery.instances(orders, Selection.of("", EAST)).stream()
+                .map(Instance::weight)
+                .toList();
     }
 
     private double weight(Viewer viewer) {

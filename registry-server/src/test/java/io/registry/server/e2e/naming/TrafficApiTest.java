@@ -111,7 +111,7 @@ class TrafficApiTest {
 
             assertThat(mirror.query(service).toString())
                     .contains("127.61.0.1", "127.62.0.1", "\"weight\":1.0")
-                    .doesNotContain("\"weight\":0.1");
+                    .doesNotContain("\"weight\":2.0");
         }
     }
 
@@ -132,8 +132,8 @@ class TrafficApiTest {
                     .contains(
                             "{\"name\":\"east\",\"instances\":0,\"callable\":0,\"weight\":0.0,\"largeEnough\":false,\"spills\":true}",
                             "\"ip\":\"127.62.0.3\"",
-                            "\"weight\":1.0,\"shownWeight\":0.1,\"percent\":10");
-            assertThat(explain("127.62.0.3", "zone", "west")).contains("warming", "the weight is now 0.1 of 1.0");
+                            "\"weight\":1.0,\"shownWeight\":2.0,\"percent\":10");
+            assertThat(explain("127.62.0.3", "zone", "west")).contains("warming", "it now gets 10% of its share");
             assertThat(admin.send(
                             "GET",
                             "/v3/admin/ns/instance/list",
@@ -142,7 +142,7 @@ class TrafficApiTest {
                             "groupName",
                             NamingClient.GROUP))
                     .contains("127.62.0.3")
-                    .doesNotContain("\"weight\":0.1");
+                    .doesNotContain("\"weight\":2.0");
             Await.until(
                     "the spill is reported",
                     Duration.ofSeconds(30),
