@@ -5,6 +5,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.Core;
+import io.registry.server.core.command.TrafficOperator;
 import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.ServiceMetadata;
@@ -96,6 +97,9 @@ final class BrowseRoutes {
             Param.text("consumer", "Only this application, IP address or client id.");
     private static final Param<String> HELD_IP =
             Param.text("ip", "Only consumers whose acknowledged list has this address, or may still have it.");
+    private static final Param<String> HELD_NETWORK =
+            Param.text("network", "Instead of ip: any instance of a network, such as 10.1.0.0/16.");
+    private static final Param<String> HELD_ZONE = Param.text("zone", "Instead of ip: any instance of a zone.");
     private static final Param.Given<Boolean> BEHIND = Param.bool(
                     "behind", "Only consumers that have not acknowledged the latest list.")
             .orElse(false);
@@ -235,7 +239,7 @@ final class BrowseRoutes {
         List<InstanceRows.Row> rows =
                 client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
         Consumers.Merged subscriptions =
-                consumers.find(new Consumers.Query(null, null, target, null, false, false, ListQuery.FIRST));
+                consumers.find(new Consumers.Query(null, null, target, null, null, false, false, ListQuery.FIRST));
         Page<Consumers.Row> first = subscriptions.found().consumers();
         if (!policy.mayInspect(call.caller(), Resource.EVERYTHING)) {
             Predicate<ServiceKey> visible = visibleTo(call.caller());
@@ -254,12 +258,21 @@ final class BrowseRoutes {
         return Operation.of(
                         "Lists the subscriptions on all members with their revisions, up to row 2,000.",
                         routes.limitedAcrossMembers(this::consumers))
-                .params(ServiceScope.PARAMS, CONSUMER, HELD_IP, PORT, BEHIND, Consumers.LISTING)
+                .params(
+                        ServiceScope.PARAMS,
+                        CONSUMER,
+                        HELD_IP,
+                        PORT,
+                        HELD_NETWORK,
+                        HELD_ZONE,
+                        BEHIND,
+                        Consumers.LISTING)
                 .returns(Consumers.Found.class);
     }
 
     private Response consumers(HttpCall call) {
         Params params = call.params();
+        Consumers.Area area = area(params);
         // A port without an ip is reported as that, even if it is no number.
         Consumers.Address held = params.get(HELD_IP) == null && params.text(PORT.name()) == null
                 ? null
@@ -270,10 +283,27 @@ final class BrowseRoutes {
                 scope.service(),
                 params.get(CONSUMER),
                 held,
-                held != null,
+                area,
+                held != null || area != null,
                 params.get(BEHIND),
                 params.get(Consumers.LISTING)));
         return RecordJson.success(merged.found(), merged.unreachable());
+    }
+
+    private static Consumers.@Nullable Area area(Params params) {
+        String network = params.get(HELD_NETWORK);
+        if (network != null) {
+            params.refuse("none beside network", HELD_IP, PORT, HELD_ZONE);
+            TrafficOperator.checkNetwork("network", network);
+            return new Consumers.Area(network, "");
+        }
+        String zone = params.get(HELD_ZONE);
+        if (zone != null) {
+            params.refuse("none beside zone", HELD_IP, PORT);
+            TrafficOperator.checkZoneName("zone", zone);
+            return new Consumers.Area("", zone);
+        }
+        return null;
     }
 
     private Operation searchOperation(Routes routes) {

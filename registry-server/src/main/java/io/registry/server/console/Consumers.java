@@ -3,9 +3,14 @@ package io.registry.server.console;
 import io.registry.api.model.Instance;
 import io.registry.server.core.Core;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.persistent.InstanceOverride;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.push.SubscriptionState;
 import io.registry.server.core.query.Page;
+import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.PastView;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
@@ -21,9 +26,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,15 +44,20 @@ final class Consumers {
     /** An instance's address; port 0 means any. */
     record Address(String ip, int port) {
         boolean matches(Instance instance) {
-            return instance.ip().equals(ip) && (port == 0 || instance.port() == port);
+            return (instance.ip().equals(ip) || EurekaMark.ipOf(instance).equals(ip))
+                    && (port == 0 || instance.port() == port);
         }
     }
+
+    /** A network or a zone; the other is empty. */
+    record Area(String network, String zone) {}
 
     /**
      * Selects subscriptions; null selects all.
      *
      * @param consumer a client id, IP address or application
      * @param instance the address to look for in each acknowledged list
+     * @param area instead of {@code instance}. A member that does not know it omits no subscription
      * @param holdersOnly whether to omit subscriptions whose list certainly lacks it
      */
     record Query(
@@ -53,12 +65,13 @@ final class Consumers {
             @Nullable ServiceName service,
             @Nullable String consumer,
             @Nullable Address instance,
+            @Nullable Area area,
             boolean holdersOnly,
             boolean behindOnly,
             ListQuery listing) {
 
         Query head() {
-            return new Query(namespace, service, consumer, instance, holdersOnly, behindOnly, listing.head());
+            return new Query(namespace, service, consumer, instance, area, holdersOnly, behindOnly, listing.head());
         }
     }
 
@@ -86,18 +99,24 @@ final class Consumers {
             @Nullable Boolean holds,
             @Nullable String zone) {}
 
-    record Found(int behind, Page<Row> consumers) {}
+    /** {@code unconfirmed} is absent if there are none, or no address was asked for. */
+    record Found(int behind, Page<Row> consumers, @Nullable List<Unconfirmed> unconfirmed) {}
 
     record Merged(Found found, List<String> unreachable) {}
 
-    private record Part(int total, int behind, List<Row> first) {}
+    private record Part(
+            int total,
+            int behind,
+            List<Row> first,
+            @Nullable List<Unconfirmed> unconfirmed) {}
 
-    /** The enabled instances at an address in one revision. */
+    /** The instances at an address in one revision. */
     private record Listed(ServiceView view, List<Instance> instances) {
 
         boolean shownTo(SubscriptionState state) {
             return instances.stream()
-                    .anyMatch(each -> admits(state.clusters(), each.cluster())
+                    .anyMatch(each -> each.enabled()
+                            && admits(state.clusters(), each.cluster())
                             && view.shows(each, view.zoneFilter(Selection.of(state.clusters(), state.viewer()))));
         }
     }
@@ -151,7 +170,14 @@ final class Consumers {
         List<Row> rows = all.stream().flatMap(part -> part.first().stream()).toList();
         Page<Row> page = query.listing()
                 .merged(rows, order, all.stream().mapToInt(Part::total).sum());
-        return new Merged(new Found(all.stream().mapToInt(Part::behind).sum(), page), results.unreachable());
+        Map<String, Unconfirmed> unconfirmed = new TreeMap<>();
+        all.stream()
+                .flatMap(part -> Stream.ofNullable(part.unconfirmed()).flatMap(List::stream))
+                .forEach(each -> unconfirmed.merge(each.reason(), each, Unconfirmed::plus));
+        int behind = all.stream().mapToInt(Part::behind).sum();
+        return new Merged(
+                new Found(behind, page, unconfirmed.isEmpty() ? null : List.copyOf(unconfirmed.values())),
+                results.unreachable());
     }
 
     /** Returns the first matching application names, and adds the members that did not answer to {@code unreachable}. */
@@ -206,6 +232,8 @@ final class Consumers {
         private final int depth;
         private final Comparator<Row> order;
         private final Queue<Row> first;
+        private final @Nullable Predicate<Instance> sought;
+        private final Map<String, Unconfirmed> unconfirmed = new HashMap<>();
 
         /** By revision, which is unique across services. */
         private final Map<Long, Listed> listedIn = new HashMap<>();
@@ -218,6 +246,13 @@ final class Consumers {
             depth = query.listing().depth();
             order = query.listing().order(COLUMNS, BEHIND_FIRST);
             first = new PriorityQueue<>(order.reversed());
+            Area area = query.area();
+            if (area == null) {
+                sought = query.instance() == null ? null : query.instance()::matches;
+            } else {
+                Drain drain = new Drain("sought", List.of(), InstanceOverride.NEVER, area.network(), area.zone());
+                sought = new Drains(List.of(drain), core.local().services().zones())::covers;
+            }
         }
 
         Part run() {
@@ -225,7 +260,7 @@ final class Consumers {
                     core.pushes(),
                     query.service() == null ? null : query.service().key(),
                     this::visit);
-            return new Part(total, behind, List.copyOf(first));
+            return new Part(total, behind, List.copyOf(first), List.copyOf(unconfirmed.values()));
         }
 
         private void visit(SubscriptionState state) {
@@ -236,7 +271,12 @@ final class Consumers {
             long revision = core.local().services().revision(state.service());
             // A removed service has revision 0. It was empty before, so its removal is not pushed.
             boolean current = state.acknowledged().revision() >= (revision == 0 ? state.sentRevision() : revision);
-            Boolean holds = query.instance() == null ? null : holds(state, query.instance());
+            Boolean holds = sought == null ? null : holds(state, current && isMirror(who));
+            String doubt = query.holdersOnly() && current ? doubt(state, who, holds) : null;
+            if (doubt != null) {
+                String name = who.application().isEmpty() ? who.ip() : who.application() + " at " + who.ip();
+                unconfirmed.merge(doubt, new Unconfirmed(doubt, 1, List.of(name)), Unconfirmed::plus);
+            }
             if ((query.behindOnly() && current) || (query.holdersOnly() && Boolean.FALSE.equals(holds))) {
                 return;
             }
@@ -290,16 +330,35 @@ final class Consumers {
                             .match(state.service().name(), who.application(), who.ip(), who.clientIp(), who.agent());
         }
 
-        private @Nullable Boolean holds(SubscriptionState state, Address address) {
-            Boolean acknowledged = lists(state.acknowledged(), state, address);
+        private static boolean isMirror(Identity who) {
+            return who.application().equals(MirrorIds.APPLICATION);
+        }
+
+        /** Returns why a subscription that is up to date is {@link Unconfirmed}, or null. */
+        private @Nullable String doubt(SubscriptionState state, Identity who, @Nullable Boolean holds) {
+            Listed listed = listed(state.acknowledged(), state);
+            if (listed == null || listed.instances().isEmpty()) {
+                return holds == null ? "last-instance" : null;
+            }
+            return isMirror(who) ? "mirror" : who.protocol().equals("udp") ? "udp" : null;
+        }
+
+        /** {@code exact} is whether the subscriber is known to use the acknowledged list. */
+        private @Nullable Boolean holds(SubscriptionState state, boolean exact) {
+            Boolean acknowledged = lists(state.acknowledged(), state);
             // The subscriber may have applied an unacknowledged list, or ignored an empty one.
             boolean possible =
-                    state.lastNonEmpty() != null && !Boolean.FALSE.equals(lists(state.lastNonEmpty(), state, address));
+                    !exact && state.lastNonEmpty() != null && !Boolean.FALSE.equals(lists(state.lastNonEmpty(), state));
             return Boolean.FALSE.equals(acknowledged) && possible ? null : acknowledged;
         }
 
-        private @Nullable Boolean lists(PastView past, SubscriptionState state, Address address) {
-            Listed listed = listedIn.computeIfAbsent(past.revision(), revision -> {
+        private @Nullable Boolean lists(PastView past, SubscriptionState state) {
+            Listed listed = listed(past, state);
+            return listed == null ? null : listed.shownTo(state);
+        }
+
+        private @Nullable Listed listed(PastView past, SubscriptionState state) {
+            return listedIn.computeIfAbsent(past.revision(), revision -> {
                 ServiceView latest = core.local().services().viewOrAbsent(state.service());
                 ServiceView view = latest.revision() == revision ? latest : past.view(state.service());
                 return view == null
@@ -307,10 +366,9 @@ final class Consumers {
                         : new Listed(
                                 view,
                                 view.instances().stream()
-                                        .filter(each -> each.enabled() && address.matches(each))
+                                        .filter(Objects.requireNonNull(sought))
                                         .toList());
             });
-            return listed == null ? null : listed.shownTo(state);
         }
     }
 }

@@ -130,7 +130,7 @@ final class ExplainRoutes {
         List<String> unreachable = List.of();
         if (consumer != null) {
             Consumers.Merged found = consumers.find(new Consumers.Query(
-                    null, ServiceName.of(service), consumer, address, false, false, ListQuery.FIRST));
+                    null, ServiceName.of(service), consumer, address, null, false, false, ListQuery.FIRST));
             // Of several subscriptions, explain one that is behind, or else one that has the instance.
             subscription = found.found().consumers().pageItems().stream()
                     .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)
@@ -204,14 +204,18 @@ final class ExplainRoutes {
             }
             case WARMING ->
                 name + " has warmUpSeconds=" + view.rule().warmUpSeconds() + ", and it now gets "
- + Objects.requireNonNull(view.warming().get(instance.key())).percent() + "% of its share.";
+                        + Objects.requireNonNull(view.warming().get(instance.key()))
+                                .percent() + "% of its share.";
             case SERVING -> {
                 ZoneFilter filter = view.zoneFilter(selection);
-                Subset lacked = filter == null ? null : filter.borrowedFor(services.zones().of(instance), instance);
+                Subset lacked = filter == null
+                        ? null
+                        : filter.borrowedFor(services.zones().of(instance), instance);
                 yield lacked == null
                         ? ""
-                        : name + " has nearby=true, but zone " + view.zoneOf(selection.viewer()) + " has no serving instance of "
-                                + lacked + (view.warming().isEmpty() ? "." : " that has warmed up.");
+                        : name + " has nearby=true, but zone " + view.zoneOf(selection.viewer())
+                                + " has no serving instance of " + lacked
+                                + (view.warming().isEmpty() ? "." : " that has warmed up.");
             }
             default -> "";
         };

@@ -9,6 +9,9 @@ import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +20,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SharedServer.class)
 @Tag("node")
@@ -87,6 +93,77 @@ class NamingCommandsTest {
         shell.ok("explain G1@@orders 127.61.0.3:80");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"cli-pay", "127.64.1.7", "127.64.1.7:80", "127.64.1.0/24", "--zone cli-south"})
+    void aDrainFindsAndAwaitsAnInstanceByEachOfItsNames(String target, TestServer server) {
+        Map<String, String> metadata = Map.of("eureka.ipAddr", "127.64.1.7", "zone", "cli-south");
+        client.batch(
+                "orders",
+                List.of(
+                        NamingClient.instance("cli-pay", 80, "metadata", metadata),
+                        NamingClient.instance("127.64.2.8", 80)));
+        try (NamingClient consumer = NamingClient.on(server.port()).namespace(shell.namespace())) {
+            consumer.subscribe("orders");
+            consumer.awaitNotify("orders", "127.64.2.8:80", "cli-pay:80");
+            consumer.connection().acks(SdkConnection.Acks.NONE);
+
+            assertThat(shell.run("drain " + target + " --wait --timeout=1s")
+                            .is(1)
+                            .err())
+                    .contains("that have it: 1", "for orders");
+
+            consumer.awaitNotify("orders", "127.64.2.8:80");
+            consumer.subscribe("orders");
+            assertThat(shell.run("drain " + target + " --wait").is(0).err())
+                    .contains("no subscriber has it\n", "not awaited: clients that poll");
+        } finally {
+            shell.ok("undrain " + target);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.64.3.1, 0", "127.64.3.0/24, 1", "--zone cli-South, 1"})
+    void aDrainSaysThatItMatchesNothing(String target, int code) {
+        assertThat(shell.run("drain " + target + " --wait").is(code).err()).contains("no registered instance matches");
+        shell.ok("undrain " + target);
+    }
+
+    @Test
+    void aDrainNamesTheSubscribersThatItCannotVouchFor(TestServer server) throws IOException {
+        client.batch(
+                "orders", List.of(NamingClient.instance("127.64.4.1", 80), NamingClient.instance("127.64.4.2", 80)));
+        client.register("mirrored", "127.64.4.1", 80);
+        SdkConnection connection = SdkConnection.openFrom("127.64.4.9", server.port());
+        try (NamingClient mirror = new NamingClient(connection, shell.namespace(), NamingClient.GROUP);
+                DatagramSocket deaf = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            connection.check();
+            connection.setup(SdkConnection.SETUP.replace("unknown", "registry-mirror"));
+            connection.awaitPush("SetupAckRequest");
+            mirror.subscribe("mirrored");
+            server.http()
+                    .header("User-Agent", "Nacos-Java-Client:v1.4.8")
+                    .get("/v1/ns/instance/list?serviceName=G1@@orders&app=old&namespaceId=" + shell.namespace()
+                            + "&udpPort=" + deaf.getLocalPort())
+                    .ok();
+            try (NamingClient retired = NamingClient.on(server.port()).namespace(shell.namespace())) {
+                retired.register("retired", "127.64.4.1", 80);
+                client.subscribe("retired");
+            }
+            Await.until(
+                    "it has left",
+                    Duration.ofSeconds(30),
+                    () -> shell.ok("drain 127.64.4.1").contains("instances: 2"));
+
+            assertThat(shell.run("drain 127.64.4.1 --wait").is(0).err())
+                    .contains(
+                            "old at 127.0.0.1 (subscriptions: 1): they may miss the push",
+                            "registry-mirror at 127.64.4.9 (subscriptions: 1): they serve another site",
+                            "(subscriptions: 1): they may have kept it as the last instance");
+        } finally {
+            shell.ok("undrain 127.64.4.1");
+        }
+    }
+
     @Test
     void zonesAndRulesAreSetShownAndRemoved() {
         client.register("orders", "127.62.1.1", 80);
@@ -147,7 +224,6 @@ class NamingCommandsTest {
         assertThat(state("stock")).isEqualTo("serving");
 
         assertThat(shell.run("drain 127.63.1.0/33").is(2).err()).contains("network", "127.63.1.0/33", "10.0.0.0/8");
-        shell.run("drain --zone cli-north --wait").is(2);
         shell.run("drain 127.63.1.1 --zone cli-north").is(2);
         shell.run("drain").is(2);
     }

@@ -203,6 +203,7 @@ class ConsoleCallsTest implements NamingCallsContract {
             there.remove("stock", "127.3.0.7");
             there.register("stock", "127.3.0.9", "");
             here.await(holders, "application", "stuck");
+            here.await("admin/ns/consumers?network=127.3.0.7/32", "application", "stuck");
             here.await(
                     "admin/ns/consumers?serviceName=stock&behind=true",
                     "member",
@@ -375,6 +376,8 @@ class ConsoleCallsTest implements NamingCallsContract {
         "admin/ns/catalog?search=1+2+3+4+5+6+7+8+9,search",
         "admin/ns/consumers?pageNo=2147483647,pageNo",
         "admin/ns/consumers?port=80,ip",
+        "admin/ns/consumers?network=127.0.0.0/33,network",
+        "admin/ns/consumers?zone=east&ip=127.0.0.1,ip",
         "admin/ns/catalog?state=up,state",
         "admin/ns/address,ip",
         "admin/ns/address?ip=a&clientId=b,clientId",

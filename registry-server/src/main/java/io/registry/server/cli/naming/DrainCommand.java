@@ -3,16 +3,13 @@ package io.registry.server.cli.naming;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.cli.shell.Durations;
 import io.registry.server.cli.shell.Format;
-import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
-import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
-import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -70,11 +67,9 @@ public abstract class DrainCommand implements Subcommand {
     @Command(
             description = {
                 "Takes a host, a network or a zone out of traffic, in all services and namespaces.",
-                "Exits with 1 if the wait times out, or a dry run finds a service that would be emptied."
+                "Exits with 1 if the wait times out or is for an empty network or zone, or if a dry run finds a service that would be emptied."
             })
     public static final class Drain extends DrainCommand {
-
-        private static final Duration INTERVAL = Duration.ofMillis(250);
 
         @Option(names = "--dry-run", description = "Only shows what it would affect.")
         private boolean dryRun;
@@ -82,7 +77,7 @@ public abstract class DrainCommand implements Subcommand {
         @Option(names = "--for", paramLabel = "TIME", description = "Ends the drain after a time such as 30m.")
         private String life = "";
 
-        @Option(names = "--wait", description = "Returns when no subscriber has the address.")
+        @Option(names = "--wait", description = "Returns when no subscriber has its instances.")
         private boolean waits;
 
         @Option(names = "--timeout", paramLabel = "TIME", description = "Of the wait. Default: 60s.")
@@ -95,9 +90,6 @@ public abstract class DrainCommand implements Subcommand {
             }
             Duration waitMax = Durations.parse("--timeout", timeout.isEmpty() ? "60s" : timeout);
             Target target = target();
-            if (waits && target.host() == null) {
-                throw new UsageError("--wait: not for a network or a zone (expected: only with a host)");
-            }
             Call call = Call.of("PUT", PATH).with(target.params());
             call = life.isEmpty()
                     ? call
@@ -111,6 +103,10 @@ public abstract class DrainCommand implements Subcommand {
             for (JsonNode service : preview.path("emptied")) {
                 terminal.note(Json.text(service, "groupName") + ServiceKey.SEPARATOR + Json.text(service, "serviceName")
                         + " in " + Json.text(service, "namespaceId") + " has no other serving instance");
+            }
+            boolean matches = preview.path("instances").asInt(0) > 0;
+            if (!matches) {
+                terminal.note("no registered instance matches " + target.name() + "; check its spelling and case");
             }
             if (dryRun) {
                 format.print(terminal, preview, "would drain " + affected);
@@ -129,51 +125,12 @@ public abstract class DrainCommand implements Subcommand {
             if (!waits) {
                 return 0;
             }
-            String obstacle = await(terminal, server, target, waitMax);
-            terminal.note(obstacle.isEmpty() ? "no subscriber has it" : "timed out, and it stays drained: " + obstacle);
-            return obstacle.isEmpty() ? 0 : 1;
-        }
-
-        /** Returns what is still in the way, or the empty text. */
-        private static String await(Terminal terminal, RemoteServer server, Target target, Duration max)
-                throws RemoteException, InterruptedException {
-            long start = terminal.nanos();
-            try (Progress progress = new Progress(terminal, "waiting")) {
-                while (true) {
-                    String obstacle = obstacle(server, target);
-                    if (obstacle.isEmpty()
-                            || max.minusNanos(terminal.nanos() - start).isNegative()) {
-                        return obstacle;
-                    }
-                    progress.show(obstacle);
-                    Workers.pause(INTERVAL);
-                }
+            // A host may be idle, but a whole network or zone without an instance is probably misspelled.
+            if (!matches && target.host() == null) {
+                terminal.note("there is nothing to wait for, and it stays drained");
+                return 1;
             }
-        }
-
-        private static String obstacle(RemoteServer server, Target target)
-                throws RemoteException, InterruptedException {
-            try {
-                JsonNode answer = server.envelope(Call.get(ServiceCommand.PATH + "consumers")
-                        .with(target.params())
-                        .with("pageSize", 1));
-                JsonNode page = answer.at("/data/consumers");
-                String count = Json.required(page, "totalCount");
-                if (!count.equals("0")) {
-                    return "subscribers that have it: " + count + ", such as "
-                            + Json.text(page.at("/pageItems/0"), "ip");
-                }
-                // Its subscribers may still have the address.
-                return answer.path("unreachable").isEmpty()
-                        ? ""
-                        : "no answer from the member "
-                                + answer.at("/unreachable/0").asString("");
-            } catch (RemoteException e) {
-                if (!e.isTransient()) {
-                    throw e;
-                }
-                return String.valueOf(e.getMessage());
-            }
+            return DrainWait.await(terminal, server, target.params(), waitMax) ? 0 : 1;
         }
     }
 

@@ -15,6 +15,11 @@ public final class EurekaMark {
 
     private EurekaMark() {}
 
+    /** Returns the address that an instance has registered beside its host name, or else its only one. */
+    public static String ipOf(Instance instance) {
+        return instance.metadata().getOrDefault(IP_KEY, instance.ip());
+    }
+
     /** Over Nacos's HTTP API an instance gets an id only from a generator, which no Eureka registration names. */
     public static boolean isOn(Instance instance) {
         return instance.ephemeral()

@@ -6,6 +6,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.InstanceOverride;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Previews, starts and removes {@link Drain}s.
@@ -259,11 +261,13 @@ public final class DrainOperator {
     /** Returns the drains that name a host, or a network or zone that its address or one of its instances is in. */
     public List<Drain> list(String ip) {
         Drains drains = services.drains();
-        List<Instance> there = drains.all().stream().noneMatch(Drain::isOfArea)
+        Predicate<Instance> isThere = instance ->
+                instance.ip().equals(ip) || EurekaMark.ipOf(instance).equals(ip);
+        List<Instance> there = drains.all().isEmpty()
                 ? List.of()
-                : services.servicesWith(instance -> instance.ip().equals(ip)).stream()
+                : services.servicesWith(isThere).stream()
                         .flatMap(key -> services.viewOrAbsent(key).instancesWithReplicas().stream())
-                        .filter(instance -> instance.ip().equals(ip))
+                        .filter(isThere)
                         .toList();
         return drains.where(one -> one.concerns(ip) || there.stream().anyMatch(one::covers));
     }

@@ -69,7 +69,7 @@ public final class TrafficOperator {
         });
     }
 
-    static void checkZoneName(String parameter, String name) {
+    public static void checkZoneName(String parameter, String name) {
         check(
                 ZONE_NAME.matcher(name).matches(),
                 parameter,
@@ -77,7 +77,7 @@ public final class TrafficOperator {
                 "1 to 64 letters, digits and . _ : -, the first a letter or digit");
     }
 
-    static void checkNetwork(String parameter, String network) {
+    public static void checkNetwork(String parameter, String network) {
         check(network.length() <= Names.IP_MAX && IpNetworks.isNetwork(network), parameter, network, NETWORK);
     }
 

@@ -1,6 +1,7 @@
 package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
+import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.Zone;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ public final class Drains {
     public boolean covers(Instance instance) {
         return !all.isEmpty()
                 && (names(instance.ip(), instance.port())
+                        || names(EurekaMark.ipOf(instance), instance.port())
                         || !networks.ofAddress(instance).isEmpty()
                         || !drainedZones.isEmpty() && drainedZones.contains(zones.of(instance)));
     }
