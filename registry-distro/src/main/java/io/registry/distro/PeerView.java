@@ -7,6 +7,7 @@ import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,6 +27,7 @@ final class PeerView<K, D> {
     private final long retryMillis;
     private final int[] differences = new int[Buckets.COUNT];
     private final long[] differsSince = new long[Buckets.COUNT];
+    private final BitSet matching = new BitSet(Buckets.COUNT);
     private final Map<Integer, Arriving> arriving = new TreeMap<>();
     private final Set<ClientId> awaited = new TreeSet<>();
     private Buckets unloaded;
@@ -58,6 +60,7 @@ final class PeerView<K, D> {
     void reset() {
         Arrays.fill(differences, 0);
         Arrays.fill(differsSince, 0);
+        matching.clear();
         arriving.clear();
         awaited.clear();
         asked = Buckets.NONE;
@@ -70,7 +73,8 @@ final class PeerView<K, D> {
             if (digest.busy().has(bucket)) {
                 continue;
             }
-            if (digest.sums().of(bucket) == mine.of(bucket)) {
+            matching.set(bucket, digest.sums().of(bucket) == mine.of(bucket));
+            if (matching.get(bucket)) {
                 differences[bucket] = 0;
                 differsSince[bucket] = 0;
             } else {
@@ -152,6 +156,11 @@ final class PeerView<K, D> {
     /** Whether all of the peer's records have been received once. */
     boolean isLoaded() {
         return unloaded.isEmpty() && awaited.isEmpty();
+    }
+
+    /** Whether each bucket has been compared since the peer came up, and matched the last time. */
+    boolean isInStep() {
+        return matching.cardinality() == Buckets.COUNT;
     }
 
     /** Falls with each bucket and each referenced record that arrives. A bucket outweighs all that it references. */

@@ -52,6 +52,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
     private final Takeovers<K, D> takeovers;
+    private final DeferredEnds<K, D> ends;
     private final Receiver<K, D> receiver;
     private final Bootstrap<D> bootstrap;
     private final GuardedListener<K, D> listener;
@@ -80,7 +81,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         this.ownership = ownership;
         this.outbox = outbox;
         this.takeovers = new Takeovers<>(node, replica);
-        this.receiver = new Receiver<>(node, versioning, replica, ownership, takeovers, outbox, listener);
+        this.ends = new DeferredEnds<>(node, replica, listener, this::isCatchingUp);
+        this.receiver = new Receiver<>(node, versioning, replica, ownership, takeovers, ends, outbox, listener);
         this.bootstrap = bootstrap;
         this.listener = listener;
         this.candidates = List.of(node.id());
@@ -244,6 +246,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         if (!ask.isEmpty()) {
             ask(from, ask);
         }
+        ends.release();
         checkReady();
     }
 
@@ -425,6 +428,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         checkReady();
         ownership.pruneReportedOrphans();
         takeovers.prune();
+        ends.release();
         members.others().forEach(this::sendDigest);
     }
 
@@ -471,6 +475,14 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             listener.ready();
             members.others().forEach(this::sendDigest);
         }
+    }
+
+    /** A member that is down counts only while another has just returned. Otherwise it is the one that is away. */
+    private boolean isCatchingUp() {
+        List<NodeId> up = members.others().stream().filter(members::isUp).toList();
+        boolean awaitsMore = up.size() < views.size() && !up.stream().allMatch(ownership::isSeenByAll);
+        return bootstrap.isReady()
+                && (awaitsMore || !up.stream().allMatch(peer -> view(peer).isInStep()));
     }
 
     /** After a restart at another IP address, peers send to the former one until their DNS caches expire. */

@@ -36,6 +36,7 @@ final class Receiver<K, D> {
     private final DistroListener<K, D> listener;
     private final ChunkAssembler<K, D> chunks;
     private final Takeovers<K, D> takeovers;
+    private final DeferredEnds<K, D> ends;
 
     Receiver(
             LocalNode<K, D> node,
@@ -43,6 +44,7 @@ final class Receiver<K, D> {
             Replica<K, D> replica,
             Ownership<K, D> ownership,
             Takeovers<K, D> takeovers,
+            DeferredEnds<K, D> ends,
             Outbox<K, D> outbox,
             DistroListener<K, D> listener) {
         this.node = node;
@@ -50,6 +52,7 @@ final class Receiver<K, D> {
         this.replica = replica;
         this.ownership = ownership;
         this.takeovers = takeovers;
+        this.ends = ends;
         this.outbox = outbox;
         this.listener = listener;
         this.chunks = new ChunkAssembler<>(node.isEnabled(Rule.CHUNKS_OF_ONE_WRITE));
@@ -91,7 +94,7 @@ final class Receiver<K, D> {
                 contest(known, record);
                 return;
             }
-            if (known != null && takeovers.defers(from, known, record)) {
+            if (known != null && (takeovers.defers(from, known, record) || ends.defers(known, record, ofBucket))) {
                 return;
             }
             Orphan mark = ownership.mark(from, record);
@@ -342,19 +345,12 @@ final class Receiver<K, D> {
         }
         if (record.kind() == ClientKind.CONNECTION) {
             Version version = new Version(asOf, asOf, 0, record.owner(), record.ownerIncarnation());
-            outbox.foreign(client);
-            replica.apply(
-                    new DistroRecord<>(
-                            client,
-                            record.kind(),
-                            record.owner(),
-                            record.ownerIncarnation(),
-                            version,
-                            null,
-                            Cause.OMITTED),
-                    null,
-                    Cause.OMITTED,
-                    null);
+            DistroRecord<D> tombstone = new DistroRecord<>(
+                    client, record.kind(), record.owner(), record.ownerIncarnation(), version, null, Cause.OMITTED);
+            if (!ends.defers(record, tombstone, true)) {
+                outbox.foreign(client);
+                replica.apply(tombstone, null, Cause.OMITTED, null);
+            }
         } else if (replica.orphan(client) == null) {
             replica.orphaned(ownership.omitted(record));
             takeovers.start(record);

@@ -23,6 +23,8 @@ enum Rule {
     OMISSION,
     /** A node without a majority expires no records. */
     MAJORITY,
+    /** A node keeps the record of a connection that may have moved until it has caught up with all members. */
+    CATCH_UP,
     /** A migrated connection's record gets a grace period. */
     DRAIN_GRACE,
     /** A restarted owner's records get a grace period. */

@@ -1,5 +1,6 @@
 package io.registry.server.sim;
 
+import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Chance;
 import java.util.ArrayList;
@@ -8,7 +9,8 @@ import java.util.Objects;
 
 /**
  * Cuts one member off from the others, in one direction or both, while heartbeat clients reach all members. From then
- * on, the others must list as healthy every instance whose heartbeats they answer.
+ * on, the others must list as healthy every instance whose heartbeats they answer. The connections of the others may move
+ * meanwhile, and the member that is cut off must keep listing their instances.
  */
 final class MemberCutOff {
 
@@ -41,10 +43,12 @@ final class MemberCutOff {
     private final NodeId alone;
     private final Lost lost;
     private final long healAtMillis;
+    private final boolean moves;
 
-    MemberCutOff(NamingWorld world) {
+    MemberCutOff(NamingWorld world, boolean moves) {
         Chance chance = world.chance().of("cut");
         this.world = world;
+        this.moves = moves;
         this.majority = new ArrayList<>(world.members());
         this.alone = majority.remove(chance.between(0, majority.size() - 1));
         this.lost = chance.pick(List.of(Lost.values()));
@@ -77,9 +81,39 @@ final class MemberCutOff {
                 world.network().cut(alone, other);
             }
         }
+        if (moves) {
+            Chance when = world.chance().of("moves");
+            world.sdks()
+                    .forEach(client -> world.loop().after(when.upTo(healAtMillis - CUT_AT_MILLIS), () -> move(client)));
+        }
         for (BeaterModel client : world.beaters()) {
             check(client, Objects.requireNonNull(client.lastHeartbeat()).millis(), true);
         }
+    }
+
+    private void move(SdkModel client) {
+        Link link = Objects.requireNonNull(client.link());
+        if (!link.process().id().equals(alone)) {
+            link.reset();
+            client.published().keySet().forEach(service -> checkMoved(client, service));
+        }
+    }
+
+    private void checkMoved(SdkModel client, ServiceKey service) {
+        long nowMillis = world.loop().nowMillis();
+        if (!NamingAgreement.shown(Objects.requireNonNull(world.process(alone)), service)
+                .containsKey(client.address())) {
+            world.objectsTo(alone + " hides the moved instance " + client.name() + ", " + (nowMillis - healAtMillis)
+                    + " ms after the end of its cut " + lost);
+        }
+        if (nowMillis < world.plan().trouble().toMillis()) {
+            world.loop().after(interval(nowMillis), () -> checkMoved(client, service));
+        }
+    }
+
+    private long interval(long nowMillis) {
+        boolean healing = nowMillis > healAtMillis - LONG_INTERVAL_MILLIS && nowMillis < healAtMillis + HEALING_MILLIS;
+        return healing ? SHORT_INTERVAL_MILLIS : LONG_INTERVAL_MILLIS;
     }
 
     /**
@@ -101,12 +135,7 @@ final class MemberCutOff {
         }
         if (nowMillis < world.plan().trouble().toMillis()) {
             long heard = counts ? last.millis() : heardMillis;
-            boolean healing =
-                    nowMillis > healAtMillis - LONG_INTERVAL_MILLIS && nowMillis < healAtMillis + HEALING_MILLIS;
-            world.loop()
-                    .after(
-                            healing ? SHORT_INTERVAL_MILLIS : LONG_INTERVAL_MILLIS,
-                            () -> check(client, heard, inTime && listed));
+            world.loop().after(interval(nowMillis), () -> check(client, heard, inTime && listed));
         }
     }
 

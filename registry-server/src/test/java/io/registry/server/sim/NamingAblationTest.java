@@ -60,6 +60,12 @@ class NamingAblationTest {
                 .anyMatch(report -> report.contains("the live instance"));
     }
 
+    @Test
+    void aReturningMemberHidesMovedInstancesUnlessItCatchesUpFirst() {
+        assertThat(objections(Kind.MOVED, without("CATCH_UP"), 10))
+                .anyMatch(report -> report.contains("hides the moved instance"));
+    }
+
     /** A push that leaves too soon after an answer overtakes it, and the consumer keeps what is older. */
     @Test
     void consumersGoBackInTimeWherePushesDoNotWait() {

@@ -128,6 +128,12 @@ record NamingPlan(
         return new NamingPlan(3, 2, 12, 12, 0, Duration.ofSeconds(100), Mischief.NONE, false, 0, false, config);
     }
 
+    /** Three nodes and steady connections, which {@link MemberCutOff} moves. */
+    static NamingPlan moved() {
+        return new NamingPlan(
+                3, 12, 0, 3, 0, Duration.ofSeconds(110), Mischief.NONE, false, 0, false, DistroConfig.defaults());
+    }
+
     /** Nothing goes wrong. */
     static NamingPlan quiet(int nodes) {
         return new NamingPlan(

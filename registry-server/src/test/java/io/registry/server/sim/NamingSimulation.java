@@ -15,6 +15,8 @@ final class NamingSimulation {
         GENTLE,
         STILL,
         CUT,
+        /** A cut, during which connections move. */
+        MOVED,
         /** Wild, under zones and rules that change. */
         ZONED,
         /** Gentle, with a warm-up. */
@@ -27,6 +29,7 @@ final class NamingSimulation {
                 case GENTLE, WARMED -> NamingPlan.gentle(chance);
                 case STILL -> NamingPlan.still(chance);
                 case CUT -> NamingPlan.cut();
+                case MOVED -> NamingPlan.moved();
             };
         }
     }
@@ -99,8 +102,8 @@ final class NamingSimulation {
         world.startNodes();
         churn.start();
         faults.start();
-        if (kind == Kind.CUT) {
-            new MemberCutOff(world).start();
+        if (kind == Kind.CUT || kind == Kind.MOVED) {
+            new MemberCutOff(world, kind == Kind.MOVED).start();
         }
         pass(world, world.plan().trouble());
         faults.stop();

@@ -61,6 +61,12 @@ class NamingSimulationTest {
         assertNoObjection(Kind.CUT, Math.max(1, COUNT / 5));
     }
 
+    /** It may hear of the end of a client's old connection before it hears of the new one. */
+    @Test
+    void aReturningMemberHidesNoInstanceThatHasMoved() {
+        assertNoObjection(Kind.MOVED, Math.max(1, COUNT / 5));
+    }
+
     /**
      * In the first two runs, a member receives the record of the returning member from the third one before it
      * reconnects. In the others, the third one sees the returning member before the owner does, and gets a heartbeat.
