@@ -3,12 +3,17 @@ package greeting;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.dubbo.config.ApplicationConfig;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.config.RegistryConfig;
 import org.apache.dubbo.config.bootstrap.DubboBootstrap;
 
-/** Calls the greeting, once for each line it reads. Arguments: the registry's address, and the registration mode. */
+/**
+ * Calls the greeting, once for each line it reads: {@code hello}, or the version to call. Arguments: the registry's
+ * address, and the registration mode.
+ */
 public final class Consumer {
 
     private Consumer() {}
@@ -30,24 +35,18 @@ public final class Consumer {
             registry.setUseAsConfigCenter(false);
             registry.setUseAsMetadataCenter(false);
         }
-        ReferenceConfig<Greeting> reference = new ReferenceConfig<>();
-        reference.setInterface(Greeting.class);
-        reference.setCheck(false);
-        reference.setTimeout(5000);
-        reference.setRetries(0);
-        if (byApplication) {
-            reference.setProvidedBy("greeter");
-        }
+        ReferenceConfig<Greeting> reference = reference(null, byApplication);
         DubboBootstrap.getInstance()
                 .application(application)
                 .registry(registry)
                 .reference(reference)
                 .start();
-        Greeting greeting = reference.get();
+        Map<String, Greeting> greetings = new HashMap<>(Map.of("hello", reference.get()));
         answers.println("ok");
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             try {
+                Greeting greeting = greetings.computeIfAbsent(line, version -> reference(version, byApplication).get());
                 answers.println("ok " + greeting.greet(line));
             } catch (RuntimeException e) {
                 e.printStackTrace();
@@ -55,5 +54,18 @@ public final class Consumer {
             }
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    private static ReferenceConfig<Greeting> reference(String version, boolean byApplication) {
+        ReferenceConfig<Greeting> reference = new ReferenceConfig<>();
+        reference.setInterface(Greeting.class);
+        reference.setVersion(version);
+        reference.setCheck(false);
+        reference.setTimeout(5000);
+        reference.setRetries(0);
+        if (byApplication) {
+            reference.setProvidedBy("greeter");
+        }
+        return reference;
     }
 }

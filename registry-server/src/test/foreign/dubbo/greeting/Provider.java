@@ -9,7 +9,10 @@ import org.apache.dubbo.config.RegistryConfig;
 import org.apache.dubbo.config.ServiceConfig;
 import org.apache.dubbo.config.bootstrap.DubboBootstrap;
 
-/** Serves the greeting. Arguments: the registry's address, the registration mode or {@code default} for nothing but the address, and the name to answer with. */
+/**
+ * Serves the greeting. Arguments: the registry's address, the registration mode or {@code default} for nothing but the
+ * address, and the name to answer with. The property {@code greeting.version} names a version to serve as well.
+ */
 public final class Provider {
 
     private Provider() {}
@@ -37,8 +40,16 @@ public final class Provider {
                 .application(application)
                 .registry(registry)
                 .protocol(new ProtocolConfig("dubbo", args.length > 4 ? Integer.parseInt(args[4]) : -1))
-                .service(service)
-                .start();
+                .service(service);
+        String version = System.getProperty("greeting.version");
+        if (version != null) {
+            ServiceConfig<Greeting> versioned = new ServiceConfig<>();
+            versioned.setInterface(Greeting.class);
+            versioned.setVersion(version);
+            versioned.setRef(caller -> args[2]);
+            dubbo.service(versioned);
+        }
+        dubbo.start();
         answers.println("ok");
         for (int c = System.in.read(); c >= 0; c = System.in.read()) {
             // The only command there is, on one line: stop.

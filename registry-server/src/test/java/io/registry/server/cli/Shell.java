@@ -18,7 +18,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /** Runs commands in this JVM, always with an address, so that none reaches the default port. */
-record Shell(Map<String, String> environment) {
+public record Shell(Map<String, String> environment) {
 
     record Ended(int code, String out, String err) {
         Ended is(int expected) {
@@ -61,7 +61,7 @@ record Shell(Map<String, String> environment) {
     }
 
     /** Returns the output of a command that must succeed. */
-    String ok(String words, Object... more) {
+    public String ok(String words, Object... more) {
         return run(words, more).is(0).out();
     }
 

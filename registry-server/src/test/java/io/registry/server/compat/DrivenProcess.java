@@ -99,6 +99,12 @@ final class DrivenProcess implements AutoCloseable {
         return List.copyOf(events.getOrDefault(name, List.of()));
     }
 
+    /** Sends SIGTERM and waits for the end. The input stays open, because its end would halt the program. */
+    void terminate() {
+        process.toHandle().destroy();
+        process.onExit().orTimeout(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
     /** Ends the process at once (SIGKILL). */
     void kill() {
         process.destroyForcibly();

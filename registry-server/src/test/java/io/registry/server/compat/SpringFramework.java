@@ -1,0 +1,70 @@
+package io.registry.server.compat;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Spring Cloud Alibaba, with Nacos's load balancer. */
+final class SpringFramework implements Framework {
+
+    private final ForeignApplication application = new SpringRelease("4.0.0", "2025.1.0", "2025.1.0.0")
+            .compile("spring", "com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config");
+    private final String registry;
+    private final List<String> settings;
+
+    /** {@code settings} are further arguments of all applications, such as a login. */
+    SpringFramework(String registry, String... settings) {
+        this.registry = registry;
+        this.settings = List.of(settings);
+    }
+
+    @Override
+    public Provider startProvider(String zone, String ip, boolean newer) {
+        DrivenProcess process = start(
+                "provider.Provider",
+                SERVICE,
+                ip,
+                "--server.address=" + ip,
+                "--server.port=0",
+                "--spring.cloud.nacos.discovery.metadata.zone=" + zone,
+                // By default it serves for ten more seconds, which would hide a wait that ends too early.
+                "--spring.cloud.nacos.discovery.graceful-shutdown-wait-time=0");
+        return new Provider(process, ip, process.call("where").get(0));
+    }
+
+    @Override
+    public DrivenProcess startConsumer() {
+        return start(
+                "consumer.Consumer",
+                "asker",
+                "127.0.0.1",
+                "--spring.main.web-application-type=none",
+                "--" + DeployGuide.springProperty());
+    }
+
+    private DrivenProcess start(String mainClass, String name, String ip, String... more) {
+        List<String> arguments = new ArrayList<>(List.of(
+                "--spring.application.name=" + name,
+                "--spring.cloud.nacos.server-addr=" + registry,
+                "--spring.config.import=optional:nacos:" + name + ".properties",
+                "--spring.cloud.nacos.discovery.ip=" + ip,
+                "--spring.cloud.nacos.discovery.group=spring"));
+        arguments.addAll(List.of(more));
+        arguments.addAll(settings);
+        return application.start(mainClass, arguments.toArray(String[]::new));
+    }
+
+    @Override
+    public String service() {
+        return "spring@@" + SERVICE;
+    }
+
+    @Override
+    public List<String> call() {
+        return List.of("call", SERVICE);
+    }
+
+    @Override
+    public List<List<String>> newerCalls() {
+        return List.of();
+    }
+}
