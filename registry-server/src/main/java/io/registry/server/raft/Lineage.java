@@ -39,10 +39,14 @@ record Lineage(List<Term> terms) {
     static Lineage read(org.apache.ratis.server.raftlog.RaftLog log, @Nullable TermIndex snapshot) throws IOException {
         Lineage lineage = UNKNOWN;
         long index = Math.max(0, log.getStartIndex());
-        if (snapshot != null && !snapshot.equals(log.getTermIndex(snapshot.getIndex()))) {
-            // What a leader's snapshot has left of the earlier entries may never have been committed.
-            lineage = lineage.plus(snapshot);
+        if (snapshot != null) {
+            // Below it only its own term is sure: what a leader's snapshot has left may never have been committed.
+            long term = snapshot.getTerm();
             index = snapshot.getIndex() + 1;
+            while (index > 0 && TermIndex.valueOf(term, index - 1).equals(log.getTermIndex(index - 1))) {
+                index--;
+            }
+            lineage = lineage.plus(term, Math.min(index, snapshot.getIndex()), 0);
         }
         for (long committed = log.getLastCommittedIndex(); index <= committed; index++) {
             TermIndex at = log.getTermIndex(index);
