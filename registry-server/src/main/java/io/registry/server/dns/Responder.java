@@ -1,5 +1,10 @@
 package io.registry.server.dns;
 
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.Name;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
@@ -33,6 +38,8 @@ final class Responder {
 
     /** A pointer to an earlier name; type, class, TTL and the length of the data. */
     private static final int RECORD_BYTES = 12;
+
+    private static final int ALIASES_MAX = 8;
 
     private final Zone zone;
     private final IpNetworks networks;
@@ -108,12 +115,14 @@ final class Responder {
         }
         // Given a limit, dnsjava would drop the whole set instead of the records that do not fit.
         int room = (transport == Transport.UDP ? query.udpBytes() : Message.MAXLENGTH) - query.emptyReplyBytes();
-        for (Record record : found.answers()) {
-            room -= RECORD_BYTES + dataBytes(record);
-            if (room < 0) {
-                break;
+        for (Map.Entry<Name, List<Record>> set : chain(question, found.answers(), from).entrySet()) {
+            for (Record record : set.getValue()) {
+                room -= RECORD_BYTES + dataBytes(record);
+                if (room < 0) {
+                    break;
+                }
+                reply.addRecord(record.withName(set.getKey()), Section.ANSWER);
             }
-            reply.addRecord(record.withName(question.getName()), Section.ANSWER);
         }
         if (room < 0 && transport == Transport.UDP) {
             reply.getHeader().setFlag(Flags.TC);
@@ -129,12 +138,32 @@ final class Responder {
         return send(query, result, reply);
     }
 
+    /** Returns the answers by their owners. Follows CNAMEs within the domain (RFC 1034), which forwarders leave to us. */
+    private Map<Name, List<Record>> chain(Record question, List<Record> first, InetAddress from) {
+        Map<Name, List<Record>> chain = new LinkedHashMap<>();
+        chain.put(question.getName(), first);
+        Record last = first.get(0);
+        while (last instanceof CNAMERecord alias && chain.size() <= ALIASES_MAX) {
+            Name target = alias.getTarget();
+            Zone.Found found = zone.contains(target) && !chain.containsKey(target)
+                    ? zone.find(target, question.getType(), from)
+                    : null;
+            if (found == null || found.answers().isEmpty()) {
+                break;
+            }
+            chain.put(target, found.answers());
+            last = found.answers().get(0);
+        }
+        return chain;
+    }
+
     /** The other types come one at a time, and are short enough for any reply. */
     private static int dataBytes(Record record) {
         return switch (record.getType()) {
             case Type.A -> 4;
             case Type.AAAA -> 16;
             case Type.SRV -> 6 + ((SRVRecord) record).getTarget().length();
+            case Type.CNAME -> ((CNAMERecord) record).getTarget().length();
             default -> 0;
         };
     }

@@ -1,5 +1,6 @@
 package io.registry.server.dns;
 
+import org.xbill.DNS.Flags;
 import static io.registry.server.dns.DnsFixture.DOMAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -179,6 +180,48 @@ class AnswersTest {
         dns.publish(ORDERS, Instance.of("db2.example", 80), Instance.of("::1", 80));
         assertThat(dns.addresses("orders")).isEmpty();
         assertThat(dns.answers("orders", Type.SRV)).hasSize(2).contains("0 1 80 db2.example.");
+    }
+
+    @Test
+    void aCnameIntoTheDomainBringsTheAddressAlong() {
+        dns.publish("db", Instance.of(ONE, 80), Instance.of("fd00::1", 80));
+        dns.publish("primary", Instance.of("DB.registry.internal", 80));
+        dns.publish(ORDERS, Instance.of("primary" + DOMAIN, 80));
+
+        assertThat(dns.ask("orders", Type.A).getSection(Section.ANSWER))
+                .extracting(record -> record.getName() + " " + record.rdataToString())
+                .containsExactly(
+                        "orders" + DOMAIN + " primary" + DOMAIN,
+                        "primary" + DOMAIN + " db" + DOMAIN,
+                        "db" + DOMAIN + " " + ONE);
+        assertThat(dns.answers("primary", Type.AAAA)).containsExactly("db" + DOMAIN, "fd00:0:0:0:0:0:0:1");
+    }
+
+    @Test
+    void aChainOfCnamesEndsAtALoopAnUnknownNameOrItsBound() {
+        dns.publish(ORDERS, Instance.of("db" + DOMAIN, 80));
+        assertThat(dns.addresses("orders")).containsExactly("db" + DOMAIN);
+
+        dns.publish("db", Instance.of("orders" + DOMAIN, 80));
+        assertThat(dns.addresses("orders")).containsExactly("db" + DOMAIN, "orders" + DOMAIN);
+
+        for (int i = 0; i < 20; i++) {
+            dns.publish("link" + i, Instance.of("link" + (i + 1) + DOMAIN, 80));
+        }
+        assertThat(dns.addresses("link0")).hasSize(9);
+    }
+
+    @Test
+    void theAddressesBehindACnameAreCutToTheDatagram() {
+        String target = "d".repeat(60);
+        dns.publish(target, 100, i -> Instance.of("10.0.1." + i, 80));
+        dns.publish(ORDERS, Instance.of(target + DOMAIN, 80));
+
+        Message reply = dns.ask(DnsFixture.query("orders", Type.A), Responder.Transport.UDP);
+
+        assertThat(reply.numBytes()).isBetween(450, 512);
+        assertThat(reply.getHeader().getFlag(Flags.TC)).isTrue();
+        assertThat(dns.addresses("orders")).hasSize(101);
     }
 
     @Test
