@@ -104,6 +104,7 @@ function cause(event) {
 function details(event) {
   const {kind, detail = ''} = event;
   if (kind === 'refused') return html`<small title=${detail}>${callName(detail)}</small>`;
+  if (detail.startsWith('still listed: ')) return html`<small>${t('stillListed')}</small>`;
   const hidden = kind.startsWith('drain') ? ['id'] : IN_COLUMNS;
   const {values} = parse(event);
   /** @param {string} name */

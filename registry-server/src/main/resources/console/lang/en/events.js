@@ -152,5 +152,6 @@ export default {
   firstStart: 'First start',
   restart: 'Restart no. {0}',
   orderlyStop: 'Orderly stop',
+  stillListed: 'Still listed: a gRPC client or the mirror has registered it. Stop its application, or drain it.',
   outcomeUnknown: 'Outcome unknown',
 };

@@ -151,5 +151,6 @@ export default {
   firstStart: '首次启动',
   restart: '第 {0} 次重启',
   orderlyStop: '正常停止',
+  stillListed: '仍在列表中：该实例由 gRPC 客户端或镜像注册。请停止其应用，或将其摘流。',
   outcomeUnknown: '结果未知',
 };

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.Account;
 import io.registry.server.core.persistent.Accounts;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -228,7 +229,7 @@ public final class AccountOperator {
         });
     }
 
-    /** Takes a role that was given by hand from a user. Idempotent. */
+    /** Takes a role that was given by hand from a user. The role keeps its permissions. Idempotent. */
     public CompletionStage<@Nullable Void> unbind(String role, String name) {
         return log.whenCurrent(() -> {
             Account account = accounts().user(name);
@@ -237,9 +238,18 @@ public final class AccountOperator {
             }
             return role.equals(Account.ADMIN_ROLE)
                     ? demote(name)
-                    : defineMapped(List.of(role))
+                    : (needsDefinition(role) ? defineRole(role) : defineMapped(List.of(role)))
                             .thenCompose(defined -> propose(new PersistentCommand.UnbindRole(role, name)));
         });
+    }
+
+    /** Does not count the role's other users, who may lose it at the same time. */
+    private boolean needsDefinition(String role) {
+        return log.featureLevel() >= FeatureLevel.ACCOUNTS
+                && accounts().definedRoles().size() < ROLES_MAX
+                && !accounts().definedRoles().contains(role)
+                && accounts().permissions().stream()
+                        .anyMatch(each -> each.role().equals(role));
     }
 
     private CompletionStage<@Nullable Void> demote(String name) {

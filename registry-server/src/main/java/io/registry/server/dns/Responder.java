@@ -1,20 +1,20 @@
 package io.registry.server.dns;
 
-import org.xbill.DNS.CNAMERecord;
-import org.xbill.DNS.Name;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Record;
@@ -115,7 +115,8 @@ final class Responder {
         }
         // Given a limit, dnsjava would drop the whole set instead of the records that do not fit.
         int room = (transport == Transport.UDP ? query.udpBytes() : Message.MAXLENGTH) - query.emptyReplyBytes();
-        for (Map.Entry<Name, List<Record>> set : chain(question, found.answers(), from).entrySet()) {
+        for (Map.Entry<Name, List<Record>> set :
+                chain(question, found.answers(), from).entrySet()) {
             for (Record record : set.getValue()) {
                 room -= RECORD_BYTES + dataBytes(record);
                 if (room < 0) {

@@ -2,6 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.Rule;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,15 +144,24 @@ public final class Routes {
         return UNMOUNTED;
     }
 
-    /** Returns the route for a request, or null. {@code HEAD} uses the {@code GET} route, unless that one streams. */
+    /**
+     * Returns the route for a request, or null. {@code HEAD} uses the {@code GET} route, unless that one streams. So does
+     * {@code OPTIONS} on a fixed path that is open to all, because HAProxy probes with it.
+     */
     public @Nullable Route find(String method, String path) {
         Map<String, Route> methods = at(path);
         Route route = methods.get(method);
-        if (route != null || !method.equals("HEAD")) {
+        if (route != null) {
             return route;
         }
         Route get = methods.get("GET");
-        return get == null || get.handler() instanceof StreamHandler.Streaming ? null : get;
+        if (get == null || get.handler() instanceof StreamHandler.Streaming) {
+            return null;
+        }
+        boolean probe = method.equals("OPTIONS")
+                && !get.isPattern()
+                && get.access().rule().equals(Rule.OPEN);
+        return probe || method.equals("HEAD") ? get : null;
     }
 
     /** Returns the routes of a path by method; empty if there is no such path. */

@@ -100,10 +100,31 @@ class AccountOperatorTest {
         accounts.delete("alice");
         accounts.bind("single", "bob");
         assertThat(accounts.accounts().permissions()).containsExactly(kept);
-        accounts.unbind("shared", "bob");
+        accounts.deleteRole("shared");
         accounts.bind("shared", "bob");
 
         assertThat(accounts.accounts().permissions()).isEmpty();
+    }
+
+    @Test
+    void aRoleThatIsTakenFromItsLastUsersAtOnceKeepsItsPermissions() {
+        log.become(LateLog.Manner.AT_ONCE);
+        accounts.create("alice", "of alice");
+        accounts.bind("shared", "alice");
+        accounts.bind("shared", "bob");
+        Permission kept = new Permission("shared", "prod:*:*", "rw");
+        accounts.grant(kept);
+        log.become(LateLog.Manner.WAITING);
+
+        CompletionStage<Void> first = accounts.unbind("shared", "alice");
+        CompletionStage<Void> second = accounts.unbind("shared", "bob");
+        for (int i = 0; i < 4; i++) {
+            log.commit(0);
+        }
+
+        assertThat(first).isCompleted();
+        assertThat(second).isCompleted();
+        assertThat(accounts.accounts().permissions()).containsExactly(kept);
     }
 
     @Test

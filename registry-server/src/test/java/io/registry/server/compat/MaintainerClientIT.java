@@ -2,13 +2,15 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** nacos-maintainer-client manages entries. It parses ids as numbers, and each start of the server draws other ones. */
+/** nacos-maintainer-client manages a server. It parses ids as numbers, and each start of the server draws other ones. */
 @Tag("long")
 class MaintainerClientIT {
     private static final int STARTS = 5;
@@ -22,10 +24,24 @@ class MaintainerClientIT {
             </dependencies>
             """;
 
+    private final String release = ClientVersion.V3_2.artifactVersion();
+    private final ForeignApplication script =
+            ForeignApplication.compile("maintainer", release, DEPENDENCIES.formatted(release));
+
+    @Test
+    void managesServicesNamespacesBetasAndMembers() {
+        try (TestServer server = TestServer.start();
+                NamingClient application = NamingClient.on(server.port()).group("DEFAULT_GROUP");
+                DrivenProcess tour = script.start("maintainer.Tour", server.address(), Administrator.PASSWORD)) {
+            application.register("live", "127.0.7.1", 80);
+            application.subscribe("live");
+
+            assertThat(tour.call("go")).as(tour::printed).containsExactly("0");
+        }
+    }
+
     @Test
     void publishesListsSearchesAndReadsHistoryAcrossRestarts() {
-        String release = ClientVersion.V3_2.artifactVersion();
-        ForeignApplication script = ForeignApplication.compile("maintainer", release, DEPENDENCIES.formatted(release));
         try (TestServer server = TestServer.start();
                 DrivenProcess client = script.start("maintainer.Script", server.address())) {
             List<String> names = new ArrayList<>();

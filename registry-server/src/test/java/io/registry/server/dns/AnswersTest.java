@@ -1,6 +1,5 @@
 package io.registry.server.dns;
 
-import org.xbill.DNS.Flags;
 import static io.registry.server.dns.DnsFixture.DOMAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,6 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SRVRecord;

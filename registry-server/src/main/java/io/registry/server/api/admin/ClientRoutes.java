@@ -8,6 +8,7 @@ import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.SubscriberSearch;
+import io.registry.server.core.member.Subscription;
 import io.registry.server.core.member.SubscriptionFilter;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.http.Access;
@@ -48,7 +49,13 @@ final class ClientRoutes {
     /** The hint in the error for an oversized list. */
     private static final String OF_A_SERVICE = "those of one service";
 
-    record Subscriber(String clientId, String ip, int port) {}
+    /** Has the fields of both versions. */
+    record Subscriber(String clientId, String ip, int port, String appName, String agent, String address) {
+        static Subscriber of(Subscription each) {
+            return new Subscriber(
+                    each.client(), each.ip(), each.port(), each.app(), each.agent(), each.ip() + ":" + each.port());
+        }
+    }
 
     private final ClientCatalog clients;
     private final SubscriberSearch subscribers;
@@ -188,8 +195,11 @@ final class ClientRoutes {
         Utf8Json body = new Utf8Json(1024).beginArray();
         Set<String> subscribed = new HashSet<>();
         List<String> unreachable = call.await(subscribers.find(filter, everywhere, subscription -> {
-            if (wanted.test(subscription.ip(), subscription.port()) && subscribed.add(subscription.client())) {
-                append(body, new Subscriber(subscription.client(), subscription.ip(), subscription.port()), "by ip");
+            // In Nacos a connection has port 0, and nacos-maintainer-client must name a port.
+            boolean fits = wanted.test(subscription.ip(), subscription.port())
+                    || wanted.test(subscription.ip(), subscription.ownPort());
+            if (fits && subscribed.add(subscription.client())) {
+                append(body, Subscriber.of(subscription), "by ip");
             }
         }));
         return ResultBody.success(body.endArray(), unreachable);

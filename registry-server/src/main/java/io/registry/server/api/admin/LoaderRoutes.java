@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Lists client connections and their count per member, and migrates connections to other members. */
 final class LoaderRoutes {
@@ -41,9 +42,10 @@ final class LoaderRoutes {
     private static final Param<HostPort> REDIRECT = Param.text(
                     "redirectAddress", "The target's HTTP address, as host:port. Without it, this member chooses.")
             .map(LoaderRoutes::target);
-    private static final Param.Given<Double> FACTOR = Param.decimal(
-                    "loaderFactor", "How far above the mean a member counts as overloaded, 0 to 1.")
-            .orElse(DEFAULT_FACTOR);
+    private static final Param<Double> FACTOR = Param.decimal(
+            "loaderFactor", "How far above the mean a member counts as overloaded, 0 to 1; 0.1 by default.");
+    private static final Param<Double> FACTOR_ALIAS =
+            Param.decimal("loaderFactorStr", "Another name for loaderFactor.");
 
     private static final String CURRENT = "Lists the connections to this member by their ids.";
     private static final String CLUSTER = "Reports the load and the number of connections of each member.";
@@ -78,7 +80,8 @@ final class LoaderRoutes {
             List<Detail> detail,
             boolean completed) {}
 
-    record Detail(String address, Metric metric) {}
+    /** Nacos 2 has the figures in {@code metric}, and Nacos 3 beside the address. */
+    record Detail(String address, Metric metric, int sdkConCount, int conCount, String load, String cpu) {}
 
     record Metric(String load, String sdkConCount, String cpu, String conCount) {}
 
@@ -156,18 +159,18 @@ final class LoaderRoutes {
 
     private Operation rebalanceV3Operation() {
         return Operation.of(REBALANCE, call -> RecordJson.success(rebalance(call)))
-                .params(FACTOR)
+                .params(FACTOR, FACTOR_ALIAS)
                 .returns(String.class);
     }
 
     private Operation rebalanceV2Operation() {
         return Operation.of(REBALANCE, call -> Response.text(200, rebalance(call)))
-                .params(FACTOR)
+                .params(FACTOR, FACTOR_ALIAS)
                 .returnsText();
     }
 
     private String rebalance(HttpCall call) {
-        double factor = call.params().get(FACTOR);
+        double factor = Objects.requireNonNullElse(call.params().either(FACTOR, FACTOR_ALIAS), DEFAULT_FACTOR);
         if (!(factor >= 0 && factor <= 1)) {
             throw FACTOR.refusal(factor, "0 to 1");
         }
@@ -237,7 +240,8 @@ final class LoaderRoutes {
                 String count = Integer.toString(load.clients());
                 Metric metric =
                         new Metric(Double.toString(load.systemLoad()), count, Double.toString(load.cpu()), count);
-                details.add(new Detail(each.member().http(), metric));
+                details.add(new Detail(
+                        each.member().http(), metric, load.clients(), load.clients(), metric.load(), metric.cpu()));
             }
         }
         int average = (int) counts.getAverage();

@@ -26,14 +26,19 @@ final class LogRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(LogRoutes.class);
 
     /** The loggers of each component. Other names are rejected, because a logger is never freed. */
-    private static final Map<String, List<String>> PARTS = new TreeMap<>(Map.of(
-            "registry", List.of("io.registry"),
-            "naming-main", List.of("io.registry.server"),
-            "naming-push", List.of("io.registry.server.core.push", "io.registry.server.udp"),
-            "naming-event", List.of("io.registry.server.core.event", InstanceJournal.class.getName()),
-            "naming-distro", List.of("io.registry.distro", "io.registry.server.storage"),
-            "remote", List.of("io.registry.server.grpc"),
-            "http", List.of("io.registry.server.http", "io.registry.server.api", "io.registry.server.console")));
+    private static final Map<String, List<String>> PARTS = new TreeMap<>(Map.ofEntries(
+            part("registry", "io.registry"),
+            part("core", "io.registry.server.core"),
+            part("core-auth", "io.registry.server.auth", "io.registry.server.ldap", "io.registry.server.oidc"),
+            part("core-cluster", "io.registry.server.core.member", "io.registry.server.peer"),
+            part("core-raft", "io.registry.server.raft"),
+            part("config-server", "io.registry.server.core.config", "io.registry.server.api.config"),
+            part("naming-main", "io.registry.server"),
+            part("naming-push", "io.registry.server.core.push", "io.registry.server.udp"),
+            part("naming-event", "io.registry.server.core.event", InstanceJournal.class.getName()),
+            part("naming-distro", "io.registry.distro", "io.registry.server.storage"),
+            part("remote", "io.registry.server.grpc"),
+            part("http", "io.registry.server.http", "io.registry.server.api", "io.registry.server.console")));
 
     private static final String PART_NAMES = String.join(", ", PARTS.keySet());
     private static final String LEVEL_NAMES =
@@ -57,7 +62,14 @@ final class LogRoutes {
     void addTo(Routes routes) {
         routes.under(List.of("/v1/ns/operator", "/v1/ns/ops"), Access.ADMINISTER)
                 .put("/log", operation(Response.OK).returnsText());
-        routes.under(List.of("/v2/ns/operator", "/v2/ns/ops", "/v3/admin/ns/ops"), Access.ADMINISTER)
+        routes.under(
+                        List.of(
+                                "/v2/ns/operator",
+                                "/v2/ns/ops",
+                                "/v3/admin/ns/ops",
+                                "/v3/admin/cs/ops",
+                                "/v3/admin/core/ops"),
+                        Access.ADMINISTER)
                 .put("/log", operation(ResultBody.OK).returns(String.class));
     }
 
@@ -81,6 +93,10 @@ final class LogRoutes {
                 .orElseThrow(() -> LEVEL.refusal(levelName, "one of " + LEVEL_NAMES));
         loggers.forEach(logger -> levels.accept(logger, level));
         LOG.info("log level set: part={} level={}", name, level);
+    }
+
+    private static Map.Entry<String, List<String>> part(String name, String... loggers) {
+        return Map.entry(name, List.of(loggers));
     }
 
     /** All versions have the message of v3. */

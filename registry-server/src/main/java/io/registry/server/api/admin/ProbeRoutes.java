@@ -46,6 +46,8 @@ final class ProbeRoutes {
         routes.under("/v3/console/health", Access.OPEN)
                 .get("/liveness", liveness)
                 .get("/readiness", consoleReadinessOperation());
+        // Where nacos-maintainer-client asks. It reads only the status.
+        routes.under("/v3/admin/core/ops", Access.OPEN).get("/readiness", consoleReadinessOperation());
         routes.under("/v1/ns/health", Access.OPEN).get("/server", helloOperation());
     }
 

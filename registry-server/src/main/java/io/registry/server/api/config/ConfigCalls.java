@@ -51,11 +51,13 @@ final class ConfigCalls {
     static final ParamGroup<String> CONDITION =
             ParamGroup.of(params -> Objects.requireNonNullElse(params.get(CAS), ""), CAS, CAS_HEADER);
 
-    // Some clients send a blank type and application for "not set".
+    // Some clients send a blank type for "not set".
     static final Param<String> TYPE = Param.text(
             "type", "The format of the text, such as yaml or properties. Absent or blank, it stays as it is.");
-    private static final Param<String> APPLICATION =
-            Param.text("appName", "The application that the entry belongs to. Absent or blank, it stays as it is.");
+    private static final Param<String> APPLICATION = Param.text(
+                    "appName",
+                    "The application that the entry belongs to. Absent, it stays as it is; blank removes it.")
+            .orBlank();
     private static final Param.Given<Boolean> CLEAR_APPLICATION = Param.bool(
                     "clearAppName", "If true, the entry no longer belongs to an application.")
             .orElse(false);
@@ -93,6 +95,10 @@ final class ConfigCalls {
             TAGS,
             TAGS_V1,
             MESSAGE);
+
+    /** Whether a call has anything for {@link #describe}. */
+    static final ParamGroup<Boolean> METADATA = ParamGroup.of(
+            params -> params.get(DESCRIPTION) != null || tags(params) != null, DESCRIPTION, TAGS, TAGS_V1);
 
     private static final Param.Given<Boolean> BETA = Param.bool(
                     "beta", "If true, a removal ends only the gray release named beta.")
@@ -179,7 +185,7 @@ final class ConfigCalls {
             throw BETA.refusal(true, "betaIps beside it");
         }
         checkGrayName(call, rule == null ? "" : rule.name());
-        ConfigOperator.Draft draft = call.params().get(DRAFT);
+        ConfigOperator.Draft draft = draft(call);
         String text = draft.text();
         // Typed clients switch on this code. Version 1 has none, and keeps the message of the core.
         if ((text == null || text.isBlank()) && !call.path().startsWith("/v1/")) {
@@ -193,6 +199,28 @@ final class ConfigCalls {
                     key + " " + rule.brief(),
                     () -> configuration.gray().publish(call.origin(), key, rule, draft, casMd5(call)));
         }
+    }
+
+    /** Nacos's SDKs, which name their version, send a blank application when their caller has given none. */
+    private static ConfigOperator.Draft draft(HttpCall call) {
+        ConfigOperator.Draft draft = call.params().get(DRAFT);
+        boolean unset = "".equals(draft.application())
+                && !call.params().get(CLEAR_APPLICATION)
+                && !call.header("Client-Version").isEmpty();
+        return unset ? draft.keepingApplication() : draft;
+    }
+
+    void describe(HttpCall call) {
+        Params params = call.params();
+        ConfigKey key = params.get(ConfigParams.KEY);
+        if (!params.get(METADATA)) {
+            throw Params.refusal("desc and configTags", "absent", "at least one of them");
+        }
+        awaitWrite(
+                call,
+                key.toString(),
+                () -> configuration.describe(
+                        call.origin(), key, params.get(DESCRIPTION), tags(params), params.get(MESSAGE)));
     }
 
     /** A call that was meant for one release must not change the entry for everybody. */

@@ -76,6 +76,7 @@ final class ConfigRoutes {
                 .delete("", remove)
                 .with(Access.configure(ConfigImport.TARGET))
                 .post("/import", archives.importOperation(routes));
+        routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
         // A path of its own: an older member would ignore a parameter, and import.
         routes.under(ADMIN, Access.discover(ConfigImport.TARGET))
                 .post("/import/preview", archives.previewOperation(routes));

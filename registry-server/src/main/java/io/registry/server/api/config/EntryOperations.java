@@ -55,6 +55,17 @@ final class EntryOperations {
         return done;
     }
 
+    Operation describeOperation() {
+        return Operation.of("Sets the description and the tags of an entry, and nothing else.", this::describe)
+                .params(ConfigParams.KEY, ConfigCalls.METADATA, ConfigCalls.MESSAGE)
+                .returns(Boolean.class);
+    }
+
+    private Response describe(HttpCall call) {
+        calls.describe(call);
+        return TRUE;
+    }
+
     Operation removeOperation() {
         return Operation.of("Removes an entry.", call -> remove(call, TRUE))
                 .params(ConfigParams.KEY, ConfigCalls.CONDITION, ConfigCalls.VARIANTS, ConfigCalls.MESSAGE)

@@ -18,10 +18,12 @@ import io.registry.server.http.ServiceNames;
 public final class FormInstances {
 
     private final InstanceOperator instances;
+    private final Deregistrations deregistrations;
     private final ParamGroup<Instance> described;
 
-    public FormInstances(InstanceOperator instances, Switches switches) {
+    public FormInstances(InstanceOperator instances, Deregistrations deregistrations, Switches switches) {
         this.instances = instances;
+        this.deregistrations = deregistrations;
         this.described = InstanceParams.instance(switches);
     }
 
@@ -50,8 +52,7 @@ public final class FormInstances {
 
     private Response deregister(HttpCall call) {
         Params params = call.params();
-        call.await(
-                instances.deregister(call.origin(), params.get(ServiceNames.SERVICE), params.get(InstanceParams.REF)));
+        deregistrations.deregister(call, params.get(ServiceNames.SERVICE), params.get(InstanceParams.REF));
         return ResultBody.OK;
     }
 

@@ -33,10 +33,11 @@ public final class NamingFeature implements Feature {
         InstanceListApi lists = new InstanceListApi(discovery, subscriptions, node.switches(), encoding);
         HeartbeatApi heartbeats = new HeartbeatApi(instances);
         SubscriberList subscribers = new SubscriberList(search);
-        FormInstances instanceForms = new FormInstances(instances, node.switches());
+        Deregistrations deregistrations = new Deregistrations(instances, discovery, node.audit());
+        FormInstances instanceForms = new FormInstances(instances, deregistrations, node.switches());
         CheckSecrets secrets = new CheckSecrets(node.policy());
         FormServices serviceForms = new FormServices(services, secrets);
-        new V1InstanceRoutes(instances, discovery, lists, node.switches()).addTo(routes);
+        new V1InstanceRoutes(instances, deregistrations, discovery, lists, node.switches()).addTo(routes);
         new BeatRoutes(heartbeats).addTo(routes);
         new V1ServiceRoutes(services, discovery, subscribers, secrets).addTo(routes);
         new CatalogRoutes(discovery, secrets).addTo(routes);

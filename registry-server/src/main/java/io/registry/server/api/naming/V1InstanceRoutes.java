@@ -37,12 +37,19 @@ final class V1InstanceRoutes {
             Map<String, String> metadata) {}
 
     private final InstanceOperator instances;
+    private final Deregistrations deregistrations;
     private final Discovery discovery;
     private final InstanceListApi instanceList;
     private final ParamGroup<Instance> described;
 
-    V1InstanceRoutes(InstanceOperator instances, Discovery discovery, InstanceListApi instanceList, Switches switches) {
+    V1InstanceRoutes(
+            InstanceOperator instances,
+            Deregistrations deregistrations,
+            Discovery discovery,
+            InstanceListApi instanceList,
+            Switches switches) {
         this.instances = instances;
+        this.deregistrations = deregistrations;
         this.discovery = discovery;
         this.instanceList = instanceList;
         this.described = InstanceParams.v1Instance(switches);
@@ -90,8 +97,7 @@ final class V1InstanceRoutes {
 
     private Response deregister(HttpCall call) {
         Params params = call.params();
-        call.await(instances.deregister(
-                call.origin(), params.get(ServiceNames.SERVICE), params.get(InstanceParams.V1_REF)));
+        deregistrations.deregister(call, params.get(ServiceNames.SERVICE), params.get(InstanceParams.V1_REF));
         return Response.OK;
     }
 

@@ -82,6 +82,10 @@ public final class ConfigOperator {
             return new Draft(text, otherType, encryptedDataKey, application, description, tags, message);
         }
 
+        public Draft keepingApplication() {
+            return new Draft(text, type, encryptedDataKey, null, description, tags, message);
+        }
+
         Draft withText(String otherText, String dataKey) {
             return new Draft(otherText, type, dataKey, application, description, tags, message);
         }
@@ -307,6 +311,23 @@ public final class ConfigOperator {
                 key, edit.applyTo(store.state().configuration().get(key), history.stamp(origin)), condition);
         return (hasLabels(edit) || !draft.message().isEmpty() ? log.propose(versioned.get()) : write(versioned, plain))
                 .thenAccept(ConfigOperator::checkNoConflict);
+    }
+
+    /**
+     * Sets the description and the tags of an entry, whatever its text is by then. Null keeps what is stored.
+     *
+     * @return fails with {@code NOT_FOUND} if the entry does not exist
+     */
+    public CompletionStage<@Nullable Void> describe(
+            Origin origin, ConfigKey key, @Nullable String description, @Nullable List<String> tags, String message) {
+        return log.propose(new PersistentCommand.DescribeConfig(
+                        key, Drafts.description(description), Drafts.tags(tags), history.stamp(origin, message)))
+                .thenAccept(result -> {
+                    if (result == CommandResult.ABSENT) {
+                        throw new RegistryException(
+                                ErrorCode.NOT_FOUND, key + ": absent (expected: an existing entry)");
+                    }
+                });
     }
 
     /**

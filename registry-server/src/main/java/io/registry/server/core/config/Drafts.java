@@ -45,8 +45,6 @@ record Drafts(PersistentStore store, int textBytesMax) {
         checkSize(bytes);
         String type = draft.type();
         String application = draft.application();
-        String description = draft.description();
-        List<String> tags = draft.tags();
         return new ConfigEdit(
                 text,
                 md5(bytes),
@@ -54,8 +52,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
                 dataKey(draft.encryptedDataKey()),
                 application == null ? null : UntrustedText.sanitize(application),
                 UntrustedText.sanitize(defaultApplication),
-                description == null ? null : bounded("desc", description, ADDITION_MAX),
-                tags == null ? null : tags(tags));
+                description(draft.description()),
+                tags(draft.tags()));
     }
 
     private void checkSize(byte[] text) {
@@ -97,7 +95,14 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return bounded("message", message, ADDITION_MAX);
     }
 
-    private static List<String> tags(List<String> tags) {
+    static @Nullable String description(@Nullable String description) {
+        return description == null ? null : bounded("desc", description, ADDITION_MAX);
+    }
+
+    static @Nullable List<String> tags(@Nullable List<String> tags) {
+        if (tags == null) {
+            return null;
+        }
         List<String> distinct = tags.stream().distinct().toList();
         if (distinct.size() > TAGS_MAX) {
             throw invalid("config_tags", distinct.size() + " tags", "at most " + TAGS_MAX);

@@ -105,11 +105,12 @@ public final class GrayOperator {
             return configuration.checked(texts.key(), draft, before, "");
         }
         String asked = draft.type() == null ? null : Drafts.type(draft.type());
-        // Clients send the plain type when their caller has named none.
-        if (asked != null && !asked.equals(ConfigEdit.PLAIN_TEXT) && !asked.equals(plain.type())) {
+        // Clients send the plain type when their caller has named none, so it contradicts no other.
+        String type = asked == null || asked.equals(ConfigEdit.PLAIN_TEXT) ? plain.type() : asked;
+        if (!type.equals(plain.type()) && !plain.type().equals(ConfigEdit.PLAIN_TEXT)) {
             throw Drafts.invalid("type", asked, plain.type() + ", since a gray release has the type of its entry");
         }
-        return configuration.checked(texts.key(), draft.withType(plain.type()), before, "");
+        return configuration.checked(texts.key(), draft.withType(type), before, "");
     }
 
     /**

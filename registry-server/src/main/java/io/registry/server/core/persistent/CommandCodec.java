@@ -9,6 +9,7 @@ import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.schema.PersistentProto;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,16 @@ public final class CommandCodec {
                     .setKey(toMessage(delete.key()))
                     .setStamp(toMessage(delete.stamp()))
                     .setExpectedMd5(delete.expectedMd5());
+        } else if (command instanceof PersistentCommand.DescribeConfig describe) {
+            var out = entry.getDescribeConfigBuilder()
+                    .setKey(toMessage(describe.key()))
+                    .setStamp(toMessage(describe.stamp()));
+            if (describe.description() != null) {
+                out.setDescription(describe.description());
+            }
+            if (describe.tags() != null) {
+                out.getTagsBuilder().addAllTags(describe.tags());
+            }
         } else if (command instanceof PersistentCommand.RollBackConfig back) {
             var out = entry.getRollBackConfigBuilder()
                     .setKey(toMessage(back.key()))
@@ -433,6 +444,14 @@ public final class CommandCodec {
                 yield delete.hasExpectedMd5()
                         ? new PersistentCommand.DeleteConfigIf(key, delete.getExpectedMd5(), stamp)
                         : new PersistentCommand.DeleteConfig(key, stamp);
+            }
+            case DESCRIBE_CONFIG -> {
+                var describe = entry.getDescribeConfig();
+                yield new PersistentCommand.DescribeConfig(
+                        fromMessage(describe.getKey()),
+                        describe.hasDescription() ? describe.getDescription() : null,
+                        describe.hasTags() ? List.copyOf(describe.getTags().getTagsList()) : null,
+                        fromMessage(describe.getStamp()));
             }
             case ROLL_BACK_CONFIG -> {
                 var back = entry.getRollBackConfig();

@@ -598,6 +598,29 @@ public sealed interface PersistentCommand {
         }
     }
 
+    /** Sets the description and the tags of an existing entry, and records a version. Null keeps what is stored. */
+    record DescribeConfig(
+            ConfigKey key,
+            @Nullable String description,
+            @Nullable List<String> tags,
+            Stamp stamp) implements PersistentCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            if (before == null) {
+                return editor.absent();
+            }
+            ConfigEdit edit = new ConfigEdit(
+                    before.text(), before.md5(), null, before.encryptedDataKey(), null, "", description, tags);
+            return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.VERSION_1_1;
+        }
+    }
+
     /** Removes a configuration entry and its gray releases, and records their versions. */
     record DeleteConfig(ConfigKey key, Stamp stamp) implements PersistentCommand {
         @Override

@@ -15,6 +15,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Set;
@@ -47,10 +48,20 @@ public final class ActuatorGuard implements Filter {
         HttpServletResponse response = (HttpServletResponse) servletResponse;
         Response refusal = refusal(request);
         if (refusal == null) {
-            chain.doFilter(request, response);
+            chain.doFilter(request.getMethod().equals("OPTIONS") ? asGet(request) : request, response);
         } else {
             ResponseWriter.write(refusal, response);
         }
+    }
+
+    /** HAProxy probes with {@code OPTIONS}, which Spring would answer with 200 whatever the health. */
+    private static HttpServletRequest asGet(HttpServletRequest request) {
+        return new HttpServletRequestWrapper(request) {
+            @Override
+            public String getMethod() {
+                return "GET";
+            }
+        };
     }
 
     private @Nullable Response refusal(HttpServletRequest request) {

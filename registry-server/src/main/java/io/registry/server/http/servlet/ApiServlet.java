@@ -88,12 +88,6 @@ public final class ApiServlet extends HttpServlet {
     protected void service(HttpServletRequest request, HttpServletResponse servlet) throws IOException {
         String uri = request.getRequestURI();
         String path = RequestPath.below(uri, contextLength(request, uri));
-        if (path != null && path.isEmpty()) {
-            servlet.setStatus(HttpServletResponse.SC_FOUND);
-            servlet.setHeader("Location", uri + "/");
-            return;
-        }
-
         Exchange exchange = new Exchange(request, servlet, uri, path == null ? "" : path, routes);
         Route route = exchange.route;
         Response response = route != null && route.handler() instanceof StreamHandler.Streaming streaming
@@ -277,7 +271,7 @@ public final class ApiServlet extends HttpServlet {
             String sent = exchange.uri.substring(contextLength(exchange.request, exchange.uri));
             return routes.mountOf(sent).dialect().malformedPath(exchange.uri, RequestPath.MALFORMED);
         }
-        if (isForeignPreflight(exchange.request, method)) {
+        if (isForeignPreflight(exchange.request)) {
             String why = "Invalid CORS request";
             auth.deniedPreflight(exchange.path, exchange.request::getHeader, exchange.request.getRemoteAddr(), why);
             return Response.bare(403, why);
@@ -378,8 +372,8 @@ public final class ApiServlet extends HttpServlet {
         return null;
     }
 
-    private static boolean isForeignPreflight(HttpServletRequest request, String method) {
-        return method.equals("OPTIONS")
+    private static boolean isForeignPreflight(HttpServletRequest request) {
+        return request.getMethod().equals("OPTIONS")
                 && request.getHeader("Origin") != null
                 && request.getHeader("Access-Control-Request-Method") != null;
     }

@@ -11,6 +11,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.server.api.naming.AdminInstanceRoutes;
 import io.registry.server.api.naming.CheckSecrets;
+import io.registry.server.api.naming.Deregistrations;
 import io.registry.server.api.naming.FormInstances;
 import io.registry.server.api.naming.SubscriberList;
 import io.registry.server.api.naming.V1ServiceRoutes;
@@ -98,7 +99,8 @@ class ListsOfEverythingTest {
                 .addTo(routes);
         MemberLoads loads = new MemberLoads(node.members, node.clients, () -> true, () -> 0, () -> 0);
         new LoaderRoutes(node.clients, loads, rebalancer(loads)).addTo(routes);
-        FormInstances forms = new FormInstances(node.operators.instances(), new Switches(node.store));
+        Deregistrations deregistrations = new Deregistrations(node.operators.instances(), node.discovery, event -> {});
+        FormInstances forms = new FormInstances(node.operators.instances(), deregistrations, new Switches(node.store));
         new AdminInstanceRoutes(forms, node.operators.instances(), node.discovery).addTo(routes);
         new VerifyRoutes(new ServiceRepair(node.loop, node.distro, node.services, node.members), node.services)
                 .addTo(routes);

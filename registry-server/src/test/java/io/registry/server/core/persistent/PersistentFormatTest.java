@@ -80,6 +80,7 @@ class PersistentFormatTest {
             new PersistentCommand.ClearImportMarks(),
             new PersistentCommand.DeleteConfig(CONFIG, STAMP),
             new PersistentCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
+            new PersistentCommand.DescribeConfig(CONFIG, "", List.of(), STAMP),
             new PersistentCommand.RollBackConfig(CONFIG, 27, "", STAMP),
             new PersistentCommand.RewindNamespace("dev", 28, "token", STAMP),
             new PersistentCommand.TrimHistory(29, 30),

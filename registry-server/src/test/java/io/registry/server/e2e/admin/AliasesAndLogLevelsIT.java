@@ -155,7 +155,8 @@ class AliasesAndLogLevelsIT {
 
     @Test
     void unknownLoggerOrLevelIsRejected() {
-        String text = "Parameter 'logName': com.example.Other (expected: one of http, naming-distro, naming-event,"
+        String text = "Parameter 'logName': com.example.Other (expected: one of config-server, core, core-auth,"
+                + " core-cluster, core-raft, http, naming-distro, naming-event,"
                 + " naming-main, naming-push, registry, remote)";
         Response first = http.put("/v1/ns/operator/log", "logName", "com.example.Other", "logLevel", "INFO");
         assertThat(first.statusCode()).isEqualTo(400);

@@ -47,7 +47,7 @@ class ConfigHttpApiTest {
         done(write(path, "dataId=a&group=G&content=1&type=yml&appName=shop&desc=Limits&" + tags + "=eu,+pay"));
         String id = id("a");
 
-        done(write(path, "dataId=a&group=G&content=2&type=&appName=&src_user=alice"));
+        done(write(path, "dataId=a&group=G&content=2&type=&src_user=alice"));
         assertThat(fields(namespace, "a")).containsExactly("2", "yaml", "shop", "Limits", "eu,pay");
         assertThat(id("a")).isEqualTo(id);
         assertThat(Long.parseLong(id)).isNotNegative();
