@@ -7,9 +7,18 @@ import {t} from './text.js';
 const CONFLICT = 20005;
 const TIMEOUT_MILLIS = 60_000;
 
-/** @returns {Record<string, string>} */
-export function credentials() {
-  return session.user ? {Authorization: `Bearer ${session.user.accessToken}`} : {};
+/**
+ * The options of every request. A proxy may rewrite `Host`, use `Authorization`, or redirect to its own login.
+ * @returns {RequestInit}
+ */
+export function requestOptions() {
+  const token = session.user && {accessToken: session.user.accessToken};
+  return {headers: {'Registry-Page-Host': location.host, ...token}, redirect: 'manual'};
+}
+
+/** Whether a proxy has sent an error or a page in place of the server. @param {Response} response */
+export function isFromProxy({ok, headers}) {
+  return !headers.has('Registry-Process') && (!ok || Boolean(headers.get('Content-Type')?.includes('html')));
 }
 
 /** @param {Failure} failure */
@@ -34,8 +43,13 @@ export function unwrap(status, body) {
   return {failure};
 }
 
-/** @param {Response} response */
+/** @param {Response} response @returns {Promise<Result<any>>} */
 export async function read(response) {
+  if (isFromProxy(response)) {
+    const login = response.status < 400 || response.status === 401;
+    // Its status must not pass for the server's: a 404 would mean that an entry is absent.
+    return {failure: {status: 0, message: login ? t('proxyLogin') : t('proxyError', response.status)}};
+  }
   const json = response.headers.get('Content-Type')?.includes('json');
   return unwrap(response.status, await (json ? response.json() : response.text()));
 }
@@ -49,7 +63,7 @@ export function send(call) {
 export function download(call, fileName) {
   return request(call)
     .then(async response => {
-      if (!response.ok) return read(response);
+      if (!response.ok || isFromProxy(response)) return read(response);
       const href = URL.createObjectURL(await response.blob());
       Object.assign(document.createElement('a'), {href, download: fileName}).click();
       setTimeout(() => URL.revokeObjectURL(href), TIMEOUT_MILLIS);
@@ -59,12 +73,15 @@ export function download(call, fileName) {
 }
 
 /** @param {unknown} error */
-const unanswered = error => ({failure: {status: 0, message: String(error)}});
+function unanswered(error) {
+  console.info('call not answered', error);
+  return {failure: {status: 0, message: t('noAnswer')}};
+}
 
 /** @param {Call} call */
 function request(call) {
   const {method, path, params, file, json} = call;
-  const options = {method, headers: credentials(), signal: AbortSignal.timeout(TIMEOUT_MILLIS)};
+  const options = {...requestOptions(), method, signal: AbortSignal.timeout(TIMEOUT_MILLIS)};
   if (isForm(call)) return fetch(`v3/${path}`, {...options, body: query(params)});
   let body;
   if (file) {

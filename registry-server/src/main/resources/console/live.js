@@ -1,20 +1,28 @@
 // A screen asks for its data while it renders. Afterwards, one stream follows exactly what it asked for.
+// Where a proxy holds the stream back, plain calls take over.
 /** @import {Params, Responses, Result} from './types.js' */
-import {credentials, get, read, unwrap} from './api.js';
+import {get, isFromProxy, read, requestOptions, send, unwrap} from './api.js';
 import {query, redraw} from './route.js';
 
 /** The server ends the stream after this time, which drops a browser that sleeps. */
 const STREAM_SECONDS = 300;
 /** The server writes every two seconds. */
-const SILENCE_MILLIS = 10_000;
+const SILENCE_MILLIS = 5_000;
 const RETRY_MILLIS = 1_000;
+const POLL_MILLIS = 3_000;
+/** After so many rounds of plain calls, the stream gets another try. */
+const POLLS_MAX = 20;
 
-/** @typedef {{call: string, live: boolean, used: boolean, result: Result<any>, request?: Promise<unknown>}} Slot */
+/**
+ * @typedef {{call: string, path: string, params: Params, live: boolean, used: boolean, result: Result<any>,
+ *   request?: Promise<unknown>}} Slot
+ */
 
 /** @type {Map<string, Slot>} */
 const slots = new Map();
 let followed = '';
 let stream = new AbortController();
+let heldBack = false;
 
 export const connection = {lost: false, paused: false};
 
@@ -34,7 +42,7 @@ export const once = (path, params = {}, view = {}) => {
   const slot = use(path, params, view, false);
   if (!slot.request) {
     /** @type {Promise<void>} */
-    const request = get(path, {...params, ...view}).then(result => {
+    const request = get(path, slot.params).then(result => {
       if (slot.request === request) slot.result = result;
       const status = result.failure?.status ?? 200;
       if (status === 0 || status === 429 || status >= 500) setTimeout(() => retry(slot, request), 3 * RETRY_MILLIS);
@@ -48,11 +56,12 @@ export const once = (path, params = {}, view = {}) => {
 /** @param {string} path @param {Params} params @param {Params} view @param {boolean} live */
 function use(path, params, view, live) {
   const key = `${path}?${query(params)}`;
-  const call = `/v3/${path}?${query({...params, ...view})}`;
-  const slot = slots.get(key) ?? {call, live, used: true, result: {}};
+  const all = {...params, ...view};
+  const call = `/v3/${path}?${query(all)}`;
+  const slot = slots.get(key) ?? {call, path, params: all, live, used: true, result: {}};
   if (slot.call !== call) slot.request = undefined;
   if (slot.call !== call || !slots.has(key)) connection.paused = false;
-  slots.set(key, Object.assign(slot, {call, used: true}));
+  slots.set(key, Object.assign(slot, {call, params: all, used: true}));
   return slot;
 }
 
@@ -98,36 +107,68 @@ export function followRendered() {
 async function follow(calls, targets, signal) {
   while (!signal.aborted) {
     const began = Date.now();
+    if (heldBack) await poll(targets, signal);
+    const silence = new AbortController();
     try {
-      await receive(calls, targets, signal);
+      await receive(calls, targets, signal, silence);
     } catch (error) {
       if (signal.aborted) return;
       console.info('change stream lost, retrying', error);
-      connection.lost = true;
-      redraw();
+      heldBack = silence.signal.aborted;
+      if (!heldBack) setLost(true);
     }
-    await new Promise(resolve => setTimeout(resolve, began + RETRY_MILLIS * (1 + Math.random()) - Date.now()));
+    await sleep(began + RETRY_MILLIS * (1 + Math.random()) - Date.now());
   }
 }
 
-/** @param {string} calls @param {Slot[]} targets @param {AbortSignal} signal */
-async function receive(calls, targets, signal) {
-  const silence = new AbortController();
+/** @param {number} millis */
+const sleep = millis => new Promise(resolve => setTimeout(resolve, millis));
+
+/** @param {boolean} lost */
+function setLost(lost) {
+  if (connection.lost && !lost) slots.forEach(slot => (slot.request = undefined));
+  connection.lost = lost;
+  redraw();
+}
+
+/** @param {Slot[]} targets @param {AbortSignal} signal */
+async function poll(targets, signal) {
+  for (let round = 0; round < POLLS_MAX && !signal.aborted; round++) {
+    const timer = setTimeout(() => signal.aborted || setLost(true), SILENCE_MILLIS);
+    // Each retry of a denied call would be audited.
+    const wanted = targets.filter(slot => !round || slot.result.failure?.status !== 403);
+    const answered = await Promise.all(wanted.map(slot => callPlainly(slot, signal)));
+    clearTimeout(timer);
+    if (signal.aborted) return;
+    setLost(answered.includes(false));
+    await sleep(POLL_MILLIS);
+  }
+}
+
+/** Returns whether the server has answered. @param {Slot} slot @param {AbortSignal} signal */
+async function callPlainly(slot, signal) {
+  const result = await send({method: 'GET', path: slot.path, params: slot.params});
+  const answered = result.failure?.status !== 0;
+  if (answered && !signal.aborted) slot.result = result;
+  return answered;
+}
+
+/** @param {string} calls @param {Slot[]} targets @param {AbortSignal} signal @param {AbortController} silence */
+async function receive(calls, targets, signal, silence) {
   const arm = () => setTimeout(() => silence.abort(), SILENCE_MILLIS);
   let timer = arm();
   const response = await fetch(`v3/admin/core/watch?timeoutSeconds=${STREAM_SECONDS}&${calls}`, {
-    headers: credentials(),
+    ...requestOptions(),
     cache: 'no-store',
     signal: AbortSignal.any([signal, silence.signal]),
   });
-  if (response.status >= 500 || !response.body) throw new Error(`status ${response.status}`);
-  if (connection.lost) slots.forEach(slot => (slot.request = undefined));
-  connection.lost = false;
-  if (!response.ok) {
+  if (response.status >= 500) throw new Error(`status ${response.status}`);
+  if (connection.lost) setLost(false);
+  if (!response.ok || !response.body || isFromProxy(response)) {
     const result = await read(response);
     targets.forEach(slot => (slot.result = result));
     // Each retry of a denied call would be audited.
-    if (response.status !== 429 && !signal.aborted) stream.abort();
+    if (response.status !== 429 && !isFromProxy(response) && !signal.aborted) stream.abort();
     return redraw();
   }
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -135,6 +176,8 @@ async function receive(calls, targets, signal) {
   for (let chunk = await reader.read(); !chunk.done && !signal.aborted; chunk = await reader.read()) {
     clearTimeout(timer);
     timer = arm();
+    // No buffer passes on a single byte.
+    if (chunk.value === '\n') heldBack = false;
     const lines = (rest + chunk.value).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines.filter(Boolean)) {

@@ -167,7 +167,7 @@ export function permission(action, {namespaceId = '*', groupName = '*', serviceN
 /** @param {Failure} failure @param {string} need */
 export function failed(failure, need) {
   /** @type {unknown} */
-  let text = failure.status ? failure.message : t('noAnswer');
+  let text = failure.message;
   if (lacksPermission(failure)) text = t('lacks', session.user?.username ?? '', need);
   if (lacksLogin(failure)) text = html`${t('needsLogin', need)} ${loginLink()}`;
   return html`<div class="notice bad" role="alert">${text}</div>`;

@@ -27,6 +27,8 @@ const texts = {
   stale: '与服务器的连接已断开，页面内容可能已过时。',
   notLoaded: '页面加载失败',
   reload: '重新加载',
+  proxyError: '代理代替服务器返回了状态码 {0}。',
+  proxyLogin: '代理代替服务器作出了响应。请刷新页面以登录该代理。',
   noAnswer: '服务器没有响应。',
   unreachable: '{0} 没有响应，结果可能不完整。',
   loading: '加载中…',
@@ -240,7 +242,7 @@ const texts = {
   removeUserEffect:
     '其 API 令牌将失效。required 模式下，其应用将被断开，实例将被移除。无法撤销。最后一个本地管理员不能删除。',
   createRoleEffect: '即使没有用户，该角色及其权限也会保留。',
-  removeRoleEffect: '用户将失去该角色的权限。未保留的角色随最后一个用户一并删除。',
+  removeRoleEffect: '用户将失去该角色的权限。角色本身的权限保持不变。',
   revokeEffect: 'required 模式下，依赖此权限的连接将在数秒内关闭。',
   'action.register,discover': '读取并注册',
   'action.register': '仅注册（register）',

@@ -35,9 +35,10 @@ export function view() {
 
 /** @param {Failure} failed */
 function explain({status, message}) {
-  if (!status) return t('noAnswer');
+  if (!status) return message;
   if (byProvider) return t('ssoFailed', message);
-  return {403: t('wrongLogin'), 503: t('loginUnavailable', message)}[status] ?? message;
+  if (message.startsWith('user not found')) return t('wrongLogin');
+  return status === 503 ? t('loginUnavailable', message) : message;
 }
 
 /** @param {string} url */

@@ -1,5 +1,6 @@
 package io.registry.server.boot;
 
+import io.registry.api.text.Hosts;
 import io.registry.server.cli.AboutCommand;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.settings.AccessSettings;
@@ -22,7 +23,7 @@ final class StartLines {
     }
 
     /** The ports are the bound ones, which differ from a setting of 0. */
-    static void serving(RegistryNode node, int httpPort) {
+    static void serving(RegistryNode node, int httpPort, String contextPath) {
         RegistryProperties properties = node.properties();
         InetAddress address = properties.address();
         AccessSettings access = properties.access();
@@ -34,7 +35,7 @@ final class StartLines {
                 properties.tls().http() ? "https" : "http",
                 address.isAnyLocalAddress() ? reachableHost(node) : host,
                 httpPort,
-                RegistryNode.CONTEXT_PATH);
+                contextPath);
         LOG.info("access: {}", describe(access));
         if (!alone) {
             LOG.info("first password of the administrator nacos: registry.access.admin-password if that was set;"
@@ -53,7 +54,7 @@ final class StartLines {
         boolean set =
                 !advertised.equals(ClusterSettings.hostOf(node.properties().address()));
         String own = node.info().ip();
-        return set ? advertised : own.contains(":") ? "[" + own + "]" : own;
+        return set ? advertised : Hosts.bracketed(own);
     }
 
     private static String describe(AccessSettings access) {

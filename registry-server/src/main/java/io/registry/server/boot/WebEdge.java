@@ -22,6 +22,7 @@ import io.registry.server.settings.Settings;
 import io.registry.server.settings.StartupException;
 import io.registry.server.settings.TlsSettings;
 import jakarta.servlet.Filter;
+import jakarta.servlet.ServletContext;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -151,7 +152,7 @@ class WebEdge {
                     new UnreadBodies(),
                     new MalformedRequests(),
                     new ExtraConnector.Guard(),
-                    new RootRedirect(RegistryNode.CONTEXT_PATH + "/"));
+                    new RootRedirect(factory.getContextPath()));
             IpNetworks proxies = IpNetworks.of(node.properties().access().trustedProxies());
             if (!proxies.isEmpty()) {
                 factory.addEngineValves(new ForwardedFor(proxies));
@@ -244,8 +245,8 @@ class WebEdge {
                 throw new UncheckedIOException(e);
             }
             running = true;
-            StartLines.serving(
-                    node, Objects.requireNonNull(context.getWebServer()).getPort());
+            int port = Objects.requireNonNull(context.getWebServer()).getPort();
+            StartLines.serving(node, port, context.getBean(ServletContext.class).getContextPath());
         }
 
         @Override

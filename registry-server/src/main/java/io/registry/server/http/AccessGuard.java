@@ -82,12 +82,9 @@ public final class AccessGuard implements Guard {
         if (parameter != null) {
             return parameter;
         }
-        String bearer = Credentials.bearer(call.header("Authorization"));
-        if (bearer != null) {
-            return bearer;
-        }
+        // Authorization comes last, because it may belong to a proxy.
         String named = call.header(TOKEN);
-        return named.isEmpty() ? null : named;
+        return named.isEmpty() ? Credentials.bearer(call.header("Authorization")) : named;
     }
 
     private static @Nullable String parameterOrHeader(HttpCall call, String name) {

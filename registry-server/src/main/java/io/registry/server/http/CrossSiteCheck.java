@@ -23,6 +23,10 @@ public final class CrossSiteCheck {
 
     private static final String SITE = "Sec-Fetch-Site";
     private static final String FORWARDED_HOST = "X-Forwarded-Host";
+
+    /** The console names its own host in this header, which proxies leave alone. */
+    private static final String PAGE_HOST = "Registry-Page-Host";
+
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     /** These suffixes, like names without a dot, cannot be registered on the Internet. */
@@ -53,9 +57,10 @@ public final class CrossSiteCheck {
         String origin = call.header("Origin");
         boolean own = origin.isEmpty()
                 || isAt(origin, call.header("Host"))
-                // A page cannot send this header cross-site without a preflight.
+                // A page cannot send these headers cross-site without a preflight.
+                || isAt(origin, call.header(PAGE_HOST))
                 || isAt(origin, first(call.header(FORWARDED_HOST)));
-        return own ? null : refusal("Origin", origin);
+        return own ? null : refusal("Origin", origin) + "; a proxy must pass on Host with its port, or " + PAGE_HOST;
     }
 
     private static String refusal(String header, String value) {
@@ -84,9 +89,12 @@ public final class CrossSiteCheck {
             return null;
         }
         String host = call.header("Host");
-        if (isTrusted(host)) {
-            // Browsers send Sec-Fetch-Site only to loopback or over TLS, where the proxy must prove its name.
-            host = call.has(SITE) ? "" : first(call.header(FORWARDED_HOST));
+        // Browsers send Sec-Fetch-Site only to loopback or over TLS, where the proxy must prove its name.
+        if (isTrusted(host) && !call.has(SITE)) {
+            host = first(call.header(FORWARDED_HOST));
+            if (isTrusted(host) && call.has("Origin")) {
+                host = call.header(PAGE_HOST);
+            }
         }
         return isTrusted(host)
                 ? null

@@ -28,7 +28,7 @@ public record Shell(Map<String, String> environment) {
     }
 
     /** Works in a new namespace. */
-    static Shell at(String addresses) {
+    public static Shell at(String addresses) {
         return new Shell(Map.of(
                 ServerOptions.SERVER,
                 addresses,
@@ -40,7 +40,7 @@ public record Shell(Map<String, String> environment) {
         return environment.getOrDefault("REGISTRY_CLI_NAMESPACE", "");
     }
 
-    Shell with(String variable, String value) {
+    public Shell with(String variable, String value) {
         Map<String, String> more = new HashMap<>(environment);
         more.put(variable, value);
         return new Shell(more);

@@ -8,6 +8,8 @@ import io.registry.server.testkit.Await;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +40,15 @@ final class NacosClient implements AutoCloseable {
      * @param properties further client properties, each {@code name=value}
      */
     static NacosClient start(ClientVersion version, String address, String... properties) {
+        return start(version, Map.of(), address, properties);
+    }
+
+    /** The same with further environment variables. */
+    static NacosClient start(
+            ClientVersion version, Map<String, String> environment, String address, String... properties) {
         Path directory = newDirectory("client-" + version);
-        return new NacosClient(DrivenProcess.start(directory, command(version, directory, address, properties)));
+        return new NacosClient(
+                DrivenProcess.start(directory, command(version, directory, address, properties), environment));
     }
 
     /**
@@ -141,12 +150,8 @@ final class NacosClient implements AutoCloseable {
 
     /** Returns where the drivers' classes are. */
     static String ownClasses() {
-        return new File(ClientDriver.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .getPath())
-                .getAbsolutePath();
+        URL location = ClientDriver.class.getProtectionDomain().getCodeSource().getLocation();
+        return Path.of(URI.create(location.toString())).toString();
     }
 
     void register(String group, String service, Host host) {

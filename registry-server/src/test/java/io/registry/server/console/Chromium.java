@@ -37,7 +37,7 @@ public record Chromium(Playwright playwright, Browser browser) implements AutoCl
                 "--disable-gpu",
                 "--disable-quic",
                 "--no-proxy-server",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*");
+                "--host-resolver-rules=MAP *.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.*");
         return new Chromium(
                 playwright,
                 playwright
@@ -56,11 +56,13 @@ public record Chromium(Playwright playwright, Browser browser) implements AutoCl
 
     /** Opens the console in a fresh profile. */
     public Tab open(TestServer server, String locale, String screen) {
-        Browser.NewContextOptions options = new Browser.NewContextOptions()
-                .setLocale(locale)
-                .setColorScheme(ColorScheme.LIGHT)
-                .setViewportSize(1280, 800);
-        return new Tab(browser.newContext(options).newPage(), "http://" + server.address() + "/", screen);
+        return open("http://" + server.address() + "/", new Browser.NewContextOptions().setLocale(locale), screen);
+    }
+
+    /** The same at a URL. Names under {@code test} lead to 127.0.0.1, but the browser takes them for other machines. */
+    public Tab open(String url, Browser.NewContextOptions options, String screen) {
+        options.setColorScheme(ColorScheme.LIGHT).setViewportSize(1280, 800);
+        return new Tab(browser.newContext(options).newPage(), url, screen);
     }
 
     @Override

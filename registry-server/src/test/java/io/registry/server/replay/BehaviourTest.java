@@ -332,7 +332,7 @@ class BehaviourTest {
         Response answer = client.get("");
 
         assertThat(answer.statusCode()).isEqualTo(302);
-        assertThat(answer.header("Location")).endsWith("/nacos/");
+        assertThat(answer.header("Location")).isEqualTo("nacos/");
         assertThat(answer.body()).isEmpty();
     }
 

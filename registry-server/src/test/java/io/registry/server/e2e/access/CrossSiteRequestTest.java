@@ -34,6 +34,8 @@ class CrossSiteRequestTest {
                 "Sec-Fetch-Site: same-site",
                 "Origin: http://evil.example",
                 "Origin: null",
+                "Origin: null\r\nRegistry-Page-Host: portal.internal",
+                "Origin: http://evil.example\r\nRegistry-Page-Host: portal.internal",
                 "Origin: http://127.0.0.1:3000",
                 "Origin: http://evil.example\r\nX-Forwarded-Host: portal.internal",
             })
@@ -58,8 +60,9 @@ class CrossSiteRequestTest {
     void theBareAddressLeadsToThePage() throws IOException {
         assertThat(send("GET /", "Host: " + server.address()))
                 .startsWith("HTTP/1.1 302")
-                .contains("\r\nLocation: /nacos/\r\n")
+                .contains("\r\nLocation: nacos/\r\n")
                 .endsWith("The registry is at /nacos/\n");
+        assertThat(send("GET /nacos", "Host: " + server.address())).contains("\r\nLocation: nacos/\r\n");
         assertThat(send("GET /nacos/", "Host: " + server.address()))
                 .startsWith("HTTP/1.1 200")
                 .contains("<title>Registry</title>");
@@ -76,6 +79,7 @@ class CrossSiteRequestTest {
                 "Host: registry.prod.svc.cluster.local\r\nOrigin: http://registry.prod.svc.cluster.local",
                 "Host: registry\r\nSec-Fetch-Site: same-origin\r\nOrigin: https://portal.example",
                 "Host: 10.0.0.1:8848\r\nX-Forwarded-Host: portal.internal\r\nOrigin: http://portal.internal",
+                "Host: 10.0.0.1:8848\r\nRegistry-Page-Host: portal.internal:81\r\nOrigin: http://portal.internal:81",
                 "Host: [::1]:8848\r\nSec-Fetch-Site: none\r\nAccept-Language: de",
             })
     void clientsAndPagesOfTheNodeItselfAreServed(String headers) throws IOException {
@@ -94,6 +98,7 @@ class CrossSiteRequestTest {
                 "Host: evil.example\r\nAccept-Language: en-US,en;q=0.5",
                 "Host: evil.example\r\nAccept-Language: *\r\nUser-Agent: curl/8",
                 "Host: evil.example\r\nAccept-Language:",
+                "Host: 10.0.0.1:8848\r\nRegistry-Page-Host: evil.example\r\nOrigin: http://evil.example",
                 "Host: 10.0.0.1:8848\r\nX-Forwarded-Host: evil.example\r\nAccept-Language: en",
             })
     void foreignHostHeaderIsRejectedExceptOnProbes(String headers) throws IOException {

@@ -1,0 +1,76 @@
+package io.registry.server.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A running nginx or HAProxy of this machine. Without the program, the test is skipped. */
+public final class ReverseProxy implements AutoCloseable {
+
+    private static final Path STREAM_MODULE = Path.of("/usr/lib/nginx/modules/ngx_stream_module.so");
+
+    private final Process process;
+
+    private ReverseProxy(Process process) {
+        this.process = process;
+    }
+
+    /** Starts nginx with an {@code http} block and any {@code stream} block, and waits for a port of 127.0.0.1. */
+    public static ReverseProxy nginx(Path directory, int port, String blocks) throws IOException {
+        Program nginx = Program.assume("nginx");
+        String module = nginx.output("-V").contains("--with-stream=dynamic") && Files.exists(STREAM_MODULE)
+                ? "load_module " + STREAM_MODULE + ";"
+                : "";
+        String paths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                .map(kind -> kind + "_temp_path " + kind + ";")
+                .collect(Collectors.joining(" "));
+        // Started by root, nginx would look for the group "nobody", which Debian lacks. Others get a warning.
+        String config = module + "user root; daemon off; pid pid; error_log stderr; events {}\n"
+                + blocks.replaceFirst("(?m)^http \\{", "http { access_log off; " + paths);
+        return start(nginx.with("-p", directory.toString(), "-e", "stderr", "-c"), directory, port, config);
+    }
+
+    /** Starts HAProxy, and waits for a port of 127.0.0.1. */
+    public static ReverseProxy haproxy(Path directory, int port, String config) throws IOException {
+        return start(Program.assume("haproxy").with("-db", "-n", "200", "-f"), directory, port, config);
+    }
+
+    private static ReverseProxy start(ProcessBuilder command, Path directory, int port, String config)
+            throws IOException {
+        command.command()
+                .add(Files.writeString(directory.resolve(port + ".conf"), config)
+                        .toString());
+        Path log = directory.resolve(port + ".log");
+        Process process = command.redirectOutput(log.toFile()).start();
+        try {
+            Await.until("the proxy listens", Duration.ofSeconds(60), () -> !process.isAlive() || accepts(port));
+            assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+            return new ReverseProxy(process);
+        } catch (AssertionError e) {
+            process.destroy();
+            throw e;
+        }
+    }
+
+    private static boolean accepts(int port) {
+        try {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
+            return true;
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroy();
+        process.onExit().join();
+    }
+}
