@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.registry.server.compat.driver.Host;
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
@@ -53,11 +53,11 @@ class TrafficIT {
         Program dig = Program.assume("dig");
         int dnsPort = Ports.free();
         TestServer server = open(TestServer.start("--registry.dns.port=" + dnsPort));
-        AdminHttp admin = new AdminHttp(server);
+        Http admin = server.http();
         Map<String, String> networks = Map.of("east", "127.61.0.", "west", "127.62.0.");
-        networks.forEach(
-                (zone, network) -> admin.send("PUT", "/v3/admin/ns/zone", "name", zone, "networks", network + "0/24"));
-        admin.send("PUT", TRAFFIC, "nearby", true);
+        networks.forEach((zone, network) -> admin.put("/v3/admin/ns/zone", "name", zone, "networks", network + "0/24")
+                .ok());
+        admin.put(TRAFFIC, "nearby", true).ok();
         Map<String, NamingClient> providers = new TreeMap<>();
         networks.forEach((zone, network) -> ips(network, 11, 20).forEach(ip -> {
             NamingClient provider = open(NamingClient.on(server.port())).group(GROUP);
@@ -98,10 +98,12 @@ class TrafficIT {
     @Test
     void theSubscribersOfAClusterFollowItIntoAnotherZone() {
         TestServer server = open(TestServer.start());
-        AdminHttp admin = new AdminHttp(server);
-        admin.send("PUT", "/v3/admin/ns/zone", "name", "east", "networks", "127.0.0.1,127.61.0.0/24");
-        admin.send("PUT", "/v3/admin/ns/zone", "name", "west", "networks", "127.62.0.0/24");
-        admin.send("PUT", TRAFFIC, "nearby", true, "minInstances", 1);
+        Http admin = server.http();
+        admin.put("/v3/admin/ns/zone", "name", "east", "networks", "127.0.0.1,127.61.0.0/24")
+                .ok();
+        admin.put("/v3/admin/ns/zone", "name", "west", "networks", "127.62.0.0/24")
+                .ok();
+        admin.put(TRAFFIC, "nearby", true, "minInstances", 1).ok();
         open(NamingClient.on(server.port()))
                 .group(GROUP)
                 .batch(
@@ -137,7 +139,7 @@ class TrafficIT {
         List<NacosClient> consumers = VERSIONS.stream()
                 .map(version -> subscriber(version, server.address()))
                 .toList();
-        new AdminHttp(server).send("PUT", TRAFFIC, "serviceName", SERVICE, "warmUpSeconds", 48);
+        server.http().put(TRAFFIC, "serviceName", SERVICE, "warmUpSeconds", 48).ok();
 
         provider.registerAll(GROUP, SERVICE, hosts);
 
@@ -172,8 +174,10 @@ class TrafficIT {
         Await.until(
                 "the rule is set",
                 SOON,
-                () -> new AdminHttp(cluster.nodes().get(0))
-                                .exchange("PUT", TRAFFIC, "warmUpSeconds", 3_600)
+                () -> cluster.nodes()
+                                .get(0)
+                                .http()
+                                .put(TRAFFIC, "warmUpSeconds", 3_600)
                                 .statusCode()
                         == 200);
 
@@ -246,11 +250,11 @@ class TrafficIT {
     }
 
     private static void awaitStatus(TestServer node, String part) {
-        AdminHttp admin = new AdminHttp(node);
+        Http admin = node.http();
         Await.until(
                 node.address() + " has " + part,
                 SOON,
-                () -> admin.exchange("GET", TRAFFIC + "/status", "serviceName", SERVICE)
+                () -> admin.get(TRAFFIC + "/status", "serviceName", SERVICE)
                         .body()
                         .contains(part));
     }

@@ -40,10 +40,6 @@ public record AdminApi(TestServer server, String authorization) {
         return as(name, name);
     }
 
-    static String encode(String text) {
-        return Http.encode(text);
-    }
-
     public Response exchange(String method, String path) {
         return http().exchange(method, resolve(path));
     }

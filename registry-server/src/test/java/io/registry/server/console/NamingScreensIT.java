@@ -7,6 +7,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -153,7 +154,7 @@ class NamingScreensIT extends BrowserSuite {
         api.call(
                 "POST",
                 service + "&protectThreshold=0.3&metadata=a%3D1,b%3D2&selector="
-                        + AdminApi.encode("{\"type\":\"label\",\"expression\":\"CONSUMER.label.x\"}"));
+                        + Http.encode("{\"type\":\"label\",\"expression\":\"CONSUMER.label.x\"}"));
         tab.go("service?serviceName=tuned&tab=settings").sees("30%").click("Edit");
         assertThat(field("Value 2")).hasValue("2");
         field("Protection threshold (%)").fill("55");
@@ -222,10 +223,9 @@ class NamingScreensIT extends BrowserSuite {
     void markupStaysTextAndTheShownCommandWorks() throws Exception {
         String name = "<img/src=x/onerror=alert(1)>'$(false)&#?%";
         api.register(
-                AdminApi.encode(name),
+                Http.encode(name),
                 "127.0.4.1",
-                "&metadata="
-                        + AdminApi.encode("{\"<b>\":\"<script>alert(1)</script>\",\"enableClientBeat\":\"true\"}"));
+                "&metadata=" + Http.encode("{\"<b>\":\"<script>alert(1)</script>\",\"enableClientBeat\":\"true\"}"));
         Page page = tab.go("services?search=onerror")
                 .click("onerror")
                 .sees("<b>=<script>alert(1)</script>")

@@ -1,10 +1,5 @@
 package io.registry.server.testkit;
 
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-
 /** The administrator of every server that tests start: the one place where calls get what they log in with. */
 public final class Administrator {
 
@@ -15,13 +10,7 @@ public final class Administrator {
     static final String OPTION = "--registry.access.admin-password=";
 
     /** What calls say in the header {@code Authorization}. */
-    public static final String AUTHORIZATION =
-            "Basic " + Base64.getEncoder().encodeToString(("nacos:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+    public static final String AUTHORIZATION = Http.basic("nacos", PASSWORD);
 
     private Administrator() {}
-
-    /** Begins a request of the administrator. */
-    public static HttpRequest.Builder request(URI uri) {
-        return HttpRequest.newBuilder(uri).header("Authorization", AUTHORIZATION);
-    }
 }

@@ -2,14 +2,14 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.testkit.AdminHttp;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,26 +30,27 @@ class TrafficApiTest {
     private static final String TRAFFIC = "/v3/admin/ns/traffic";
 
     private final TestServer server;
-    private final AdminHttp admin;
+    private final Http admin;
     private final String service = Unique.name("traffic");
     private final String grouped = NamingClient.GROUP + "@@" + service;
 
     TrafficApiTest(TestServer server) {
         this.server = server;
-        this.admin = new AdminHttp(server);
+        this.admin = server.http();
     }
 
     @BeforeEach
     void setZones() {
-        admin.send("PUT", ZONE, "name", "east", "networks", "127.61.0.0/16");
-        admin.send("PUT", ZONE, "name", "west", "networks", "127.62.0.0/16, fd00:62::/32");
+        admin.put(ZONE, "name", "east", "networks", "127.61.0.0/16").ok();
+        admin.put(ZONE, "name", "west", "networks", "127.62.0.0/16, fd00:62::/32")
+                .ok();
     }
 
     @AfterEach
     void removeAll() {
-        admin.send("DELETE", TRAFFIC, "serviceName", grouped);
-        admin.send("DELETE", ZONE, "name", "east");
-        admin.send("DELETE", ZONE, "name", "west");
+        admin.delete(TRAFFIC, "serviceName", grouped).ok();
+        admin.delete(ZONE, "name", "east").ok();
+        admin.delete(ZONE, "name", "west").ok();
     }
 
     @Test
@@ -61,16 +62,18 @@ class TrafficApiTest {
             publish(provider, "127.61.0.1", "127.62.0.1");
             List.of(byAddress, byLabel, whole).forEach(each -> each.subscribe(service));
 
-            admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1);
+            admin.put(TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1)
+                    .ok();
 
             byAddress.awaitNotify(service, "127.61.0.1:80");
             byLabel.awaitNotify(service, "127.62.0.1:80");
             assertThat(whole.query(service).toString()).contains("127.61.0.1", "127.62.0.1");
             for (String path : List.of("/v1/ns/instance/list", "/v2/ns/instance/list", "/v3/client/ns/instance/list")) {
-                assertThat(admin.send("GET", path, "serviceName", grouped, "zone", "west"))
+                assertThat(admin.get(path, "serviceName", grouped, "zone", "west")
+                                .ok())
                         .contains("127.62.0.1")
                         .doesNotContain("127.61.0.1");
-                assertThat(admin.send("GET", path, "serviceName", grouped)).contains("127.61.0.1", "127.62.0.1");
+                assertThat(admin.get(path, "serviceName", grouped).ok()).contains("127.61.0.1", "127.62.0.1");
             }
 
             assertThat(explain("127.62.0.1", "zone", "east"))
@@ -82,7 +85,8 @@ class TrafficApiTest {
 
     @Test
     void aClusterThatAZoneLacksCanBeSeen() {
-        admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1);
+        admin.put(TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1)
+                .ok();
         try (NamingClient provider = NamingClient.on(server.port());
                 NamingClient east = consumer("127.61.9.7", "")) {
             provider.batch(
@@ -96,14 +100,15 @@ class TrafficApiTest {
                     .contains("other-zone", "gRPC clients and our client are shown it");
             assertThat(explain("127.62.0.1", "consumer", "127.61.9.7"))
                     .contains("zone east has no serving instance of cluster batch", "\"holds\":true");
-            assertThat(admin.send("GET", TRAFFIC + "/status", "serviceName", grouped))
+            assertThat(admin.get(TRAFFIC + "/status", "serviceName", grouped).ok())
                     .contains("\"missingClusters\":[\"batch\"]");
         }
     }
 
     @Test
     void aMirrorThatNamesNoZoneGetsAllInstancesWithTheirOwnWeights() {
-        admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1, "warmUpSeconds", 3_600);
+        admin.put(TRAFFIC, "serviceName", grouped, "nearby", true, "minInstances", 1, "warmUpSeconds", 3_600)
+                .ok();
         try (NamingClient provider = NamingClient.on(server.port());
                 NamingClient mirror =
                         connect("127.61.9.9", SdkConnection.SETUP.replace("unknown", "registry-mirror"))) {
@@ -120,7 +125,8 @@ class TrafficApiTest {
         try (NamingClient provider = NamingClient.on(server.port());
                 NamingClient east = consumer("127.61.9.8", "")) {
             publish(provider, "127.61.0.1", "127.61.0.2", "127.62.0.1", "127.62.0.2");
-            admin.send("PUT", TRAFFIC, "serviceName", grouped, "nearby", true, "warmUpSeconds", 3_600);
+            admin.put(TRAFFIC, "serviceName", grouped, "nearby", true, "warmUpSeconds", 3_600)
+                    .ok();
             east.subscribe(service);
             assertThat(explain("127.62.0.1", "consumer", "127.61.9.8"))
                     .contains("other-zone", "\"holds\":false", "\"zone\":\"east\"");
@@ -128,35 +134,33 @@ class TrafficApiTest {
             publish(provider, "127.62.0.1", "127.62.0.2", "127.62.0.3");
 
             east.awaitNotify(service, "127.62.0.1:80", "127.62.0.2:80", "127.62.0.3:80");
-            assertThat(admin.send("GET", TRAFFIC + "/status", "serviceName", grouped))
+            assertThat(admin.get(TRAFFIC + "/status", "serviceName", grouped).ok())
                     .contains(
                             "{\"name\":\"east\",\"instances\":0,\"callable\":0,\"weight\":0.0,\"largeEnough\":false,\"spills\":true}",
                             "\"ip\":\"127.62.0.3\"",
                             "\"weight\":1.0,\"shownWeight\":2.0,\"percent\":10");
             assertThat(explain("127.62.0.3", "zone", "west")).contains("warming", "it now gets 10% of its share");
-            assertThat(admin.send(
-                            "GET",
-                            "/v3/admin/ns/instance/list",
-                            "serviceName",
-                            service,
-                            "groupName",
-                            NamingClient.GROUP))
+            assertThat(admin.get("/v3/admin/ns/instance/list", "serviceName", service, "groupName", NamingClient.GROUP)
+                            .ok())
                     .contains("127.62.0.3")
                     .doesNotContain("\"weight\":2.0");
             Await.until(
                     "the spill is reported",
                     Duration.ofSeconds(30),
-                    () -> admin.send("GET", "/actuator/prometheus")
+                    () -> admin.get("/actuator/prometheus")
+                            .ok()
                             .contains("service_name=\"" + service + "\",zone_name=\"east\"} 1"));
             Await.until(
                     "it is a problem",
                     Duration.ofSeconds(30),
-                    () -> admin.send("GET", "/v3/admin/core/state/problems")
+                    () -> admin.get("/v3/admin/core/state/problems")
+                            .ok()
                             .contains("Zone east is too small for the traffic rule of public@@" + grouped));
             Await.until(
                     "the rule is audited",
                     Duration.ofSeconds(30),
-                    () -> admin.send("GET", "/v3/admin/core/ops/flight", "serviceName", grouped)
+                    () -> admin.get("/v3/admin/core/ops/flight", "serviceName", grouped)
+                            .ok()
                             .contains("nearby=true warmUpSeconds=3600"));
         }
     }
@@ -176,12 +180,12 @@ class TrafficApiTest {
         traffic | groupName=shop&nearby=true        | 'groupName': shop (expected: none without serviceName
         """, quoteCharacter = '"')
     void badInputIsRefusedAndChangesNothing(String route, String form, String message) {
-        HttpResponse<String> response = admin.form("PUT", "/v3/admin/ns/" + route, form);
+        Response response = admin.body(Http.FORM, form).put("/v3/admin/ns/" + route);
 
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains(message);
-        assertThat(admin.send("GET", ZONE + "/list")).doesNotContain("\"a\"");
-        assertThat(admin.send("GET", TRAFFIC, "serviceName", "a")).contains("\"data\":{}");
+        assertThat(admin.get(ZONE + "/list").ok()).doesNotContain("\"a\"");
+        assertThat(admin.get(TRAFFIC, "serviceName", "a").ok()).contains("\"data\":{}");
     }
 
     private NamingClient consumer(String ip, String label) {
@@ -202,7 +206,7 @@ class TrafficApiTest {
     }
 
     private String explain(String ip, String parameter, String value) {
-        return admin.send(
-                "GET", "/v3/admin/ns/explain", "serviceName", grouped, "ip", ip, "port", 80, parameter, value);
+        return admin.get("/v3/admin/ns/explain", "serviceName", grouped, "ip", ip, "port", 80, parameter, value)
+                .ok();
     }
 }
