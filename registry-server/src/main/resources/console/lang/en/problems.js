@@ -78,7 +78,7 @@ export default {
   'text.zone-spills':
     'Zone {zone} is too small for the traffic rule of {service}, so its consumers call other zones. Instances that can be called there: {count}.',
   'advice.zone-spills':
-    'Start instances in that zone. If it is meant to be small, lower minInstances or minPercent in the rule.',
+    'Start instances in that zone, repair its unhealthy ones, or wait until its new ones have warmed up. If it is meant to be small, lower minInstances or minPercent in the rule.',
   'text.none-healthy': 'No instance of {service} is healthy. Subscriptions: {count}.',
   'advice.none-healthy': 'Check that its providers are running, and the network between them and the registry.',
   'text.out-of-traffic':

@@ -75,7 +75,8 @@ export default {
   'advice.none-healthy': '请检查其提供者是否在运行，以及它们与注册中心之间的网络。',
   'text.zone-spills':
     '按 {service} 的流量规则，可用区 {zone} 的规模不足，其消费者正在调用其他可用区。该可用区有 {count} 个可调用实例。',
-  'advice.zone-spills': '请在该可用区启动实例。若它本就较小，请调低规则中的 minInstances 或 minPercent。',
+  'advice.zone-spills':
+    '请在该可用区启动实例、修复不健康的实例，或等待新实例预热完成。若它本就较小，请调低规则中的 minInstances 或 minPercent。',
   'text.out-of-traffic': '{service} 的健康实例均已摘流、下线或权重为 0，仍有 {count} 个订阅。',
   'advice.out-of-traffic': '请恢复一个实例的流量，或启动新实例。若该服务已停用，请停止这些实例并删除服务。',
   'text.unreachable': '{subject} 不可达，其客户端已改用其他节点。',

@@ -91,7 +91,7 @@ public enum Reason {
     ZONE_SPILLS(
             Kind.ZONE_SPILLS,
             "Zone {zone} is too small for the traffic rule of {service}, so its consumers call other zones. Instances that can be called there: {count}.",
-            "Start instances in that zone. If it is meant to be small, lower minInstances or minPercent in the rule."),
+            "Start instances in that zone, repair its unhealthy ones, or wait until its new ones have warmed up. If it is meant to be small, lower minInstances or minPercent in the rule."),
     NONE_HEALTHY(
             Kind.SERVICE_DOWN,
             "No instance of {service} is healthy. Subscriptions: {count}.",
