@@ -208,6 +208,7 @@ public final class TestServer implements AutoCloseable {
         if (isAlive()) {
             throw new IllegalStateException("still running: " + address());
         }
+        System.out.println("the server at " + address() + " logs to " + logFile());
         if (starter == null) {
             embedded = new EmbeddedNode(arguments(), logFile());
         } else {
