@@ -114,14 +114,19 @@ final class Writers implements AutoCloseable {
             Await.until(
                     "writes of all kinds through " + members,
                     SETTLED,
-                    () -> members.stream()
-                            .allMatch(member -> kinds.stream()
-                                    .allMatch(kind -> isExhausted(kind)
-                                            || answered.getOrDefault(member, Set.of())
-                                                    .contains(kind))));
+                    () -> unanswered().isEmpty());
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + "; answered: " + answered, e);
         }
+    }
+
+    private List<Stored> unanswered() {
+        return kinds.stream()
+                .filter(kind -> members.stream()
+                        .anyMatch(member ->
+                                !answered.getOrDefault(member, Set.of()).contains(kind)))
+                .filter(kind -> !isExhausted(kind))
+                .toList();
     }
 
     /** Writes texts of up to a megabyte through some members, until so many are acknowledged. */
@@ -225,6 +230,11 @@ final class Writers implements AutoCloseable {
     }
 
     private Stored kind(Random random) {
+        // Or awaitAllKinds would depend on the luck of the rarest kind.
+        List<Stored> awaited = unanswered();
+        if (!awaited.isEmpty() && random.nextBoolean()) {
+            return awaited.get(random.nextInt(awaited.size()));
+        }
         List<Stored> all = kinds;
         Stored kind = random.nextInt(4) == 0 ? Stored.CONFIGURATION : all.get(random.nextInt(all.size()));
         if (isExhausted(kind)) {
