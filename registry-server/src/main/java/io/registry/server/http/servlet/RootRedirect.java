@@ -33,9 +33,11 @@ public final class RootRedirect extends ValveBase {
             String page = contextPath + "/";
             response.setStatus(Response.SC_FOUND);
             response.setHeader("Location", page.substring(uri.lastIndexOf('/') + 1));
-            // For clients that do not follow redirects, such as curl.
-            response.setContentType("text/plain;charset=UTF-8");
-            response.getWriter().write("The registry is at " + page + "\n");
+            if (uri.equals("/")) {
+                // For clients that do not follow redirects, such as curl.
+                response.setContentType("text/plain;charset=UTF-8");
+                response.getWriter().write("The registry is at " + page + "\n");
+            }
             return;
         }
         getNext().invoke(request, response);
