@@ -10,16 +10,47 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How the host of a server's address is checked, compared and written. */
+/** How a server's address is read, and its host checked, compared and written. */
 public final class Hosts {
 
     private static final int NAME_MAX = 254;
     private static final int OCTET_MAX = 255;
+    private static final int PORT_MAX = 65_535;
 
     /** Wider than DNS: container names have underscores, and a hosts file may have any letter. */
     private static final Pattern NAME = Pattern.compile("([\\p{L}\\p{M}\\d_-]++(\\.|\\z))++");
 
+    /** A valid host, which has no brackets, and a port. */
+    public record Address(String host, int port) {}
+
     private Hosts() {}
+
+    /**
+     * Reads {@code host}, {@code host:port} or {@code [ipv6]:port}. Asks no DNS.
+     *
+     * @param defaultPort 0 if the text must have a port
+     * @return null if the text is malformed
+     */
+    public static @Nullable Address read(String text, int defaultPort) {
+        String host = text;
+        int port = defaultPort;
+        int bracket = text.lastIndexOf(']');
+        int colon = text.lastIndexOf(':');
+        boolean bareIpv6 = bracket < 0 && colon != text.indexOf(':');
+        if (colon > bracket && !bareIpv6) {
+            host = text.substring(0, colon);
+            try {
+                port = Integer.parseInt(text.substring(colon + 1));
+            } catch (NumberFormatException e) {
+                return null;
+            }
+        }
+        if (host.startsWith("[") && host.endsWith("]")) {
+            host = host.substring(1, host.length() - 1);
+        }
+        boolean valid = port >= 1 && port <= PORT_MAX && !host.startsWith("[") && isValid(bracketed(host));
+        return valid ? new Address(host, port) : null;
+    }
 
     /** Returns whether the text can be a host name, an IPv4 address, or an IPv6 address in brackets. Asks no DNS. */
     public static boolean isValid(String host) {

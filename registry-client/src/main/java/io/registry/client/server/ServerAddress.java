@@ -34,24 +34,11 @@ public record ServerAddress(String scheme, String host, int port) {
         if (slash >= 0) {
             rest = rest.substring(0, slash);
         }
-        String host = rest;
-        int port = DEFAULT_PORT;
-        int bracket = rest.lastIndexOf(']');
-        int colon = rest.lastIndexOf(':');
-        boolean bareIpv6 = bracket < 0 && colon != rest.indexOf(':');
-        if (colon > bracket && !bareIpv6) {
-            host = rest.substring(0, colon);
-            port = port(text, rest.substring(colon + 1));
-        }
-        if (host.startsWith("[") && host.endsWith("]")) {
-            host = host.substring(1, host.length() - 1);
-        }
-        if (!Hosts.isValid(Hosts.bracketed(host))
-                || host.startsWith("[")
-                || !scheme.equals("http") && !scheme.equals("https")) {
+        Hosts.Address address = Hosts.read(rest, DEFAULT_PORT);
+        if (address == null || !scheme.equals("http") && !scheme.equals("https")) {
             throw malformed(text);
         }
-        return new ServerAddress(scheme, host, port);
+        return new ServerAddress(scheme, address.host(), address.port());
     }
 
     /** Splits a list at commas and semicolons. It may have quotes around it, and a comment after it. */
@@ -60,18 +47,6 @@ public record ServerAddress(String scheme, String host, int port) {
                 .map(TypedText::strip)
                 .filter(each -> !each.isEmpty())
                 .toList();
-    }
-
-    private static int port(String text, String digits) {
-        try {
-            int port = Integer.parseInt(digits);
-            if (port >= 1 && port <= 65_535) {
-                return port;
-            }
-        } catch (NumberFormatException e) {
-            // Reported below, with the whole address.
-        }
-        throw malformed(text);
     }
 
     private static IllegalArgumentException malformed(String text) {

@@ -36,7 +36,6 @@ final class DerivedUrls {
     }
 
     private static String origin(String host, long port, boolean secure) {
-
         return (secure ? "https://" : "http://") + Hosts.bracketed(host) + ":" + port;
     }
 

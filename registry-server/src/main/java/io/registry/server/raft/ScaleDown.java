@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.raft.RaftPortMessages.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,10 +78,10 @@ final class ScaleDown {
         List<String> listed = group.listed();
         List<String> followers = local.followers();
         // Only a leader has followers, and a lookup that lacks it is not to be believed.
-        boolean judges = !followers.isEmpty() && listed.contains(membership.httpOf(membership.self()));
+        boolean judges = !followers.isEmpty() && MemberAddress.isAmong(membership.httpOf(membership.self()), listed);
         List<ClusterMember> missing = removable(membership.members()).stream()
                 .filter(each -> judges
-                        && !listed.contains(each.http())
+                        && !MemberAddress.isAmong(each.http(), listed)
                         && !followers.contains(each.id().value()))
                 .toList();
         missingSinceNanos.keySet().retainAll(missing);

@@ -5,16 +5,11 @@ import io.registry.api.text.TypedText;
 import io.registry.server.codec.UntrustedText;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Reads and compares the addresses of servers. An address keeps its spelling, which members store and show. */
 public final class MemberAddress {
 
-    private static final Pattern ADDRESS =
-            Pattern.compile("(?<host>[^:\\[]+|\\[[0-9a-fA-F:.]+])(:(?<port>[1-9]\\d{0,4}))?");
-
     private static final int LENGTH_MAX = 300;
-    private static final int PORT_MAX = 65_535;
 
     private MemberAddress() {}
 
@@ -56,12 +51,13 @@ public final class MemberAddress {
     }
 
     private static String read(String text, int port, String expected) {
-        var match = ADDRESS.matcher(text);
-        if (text.length() <= LENGTH_MAX && match.matches() && Hosts.isValid(match.group("host"))) {
-            String given = match.group("port");
-            int number = given == null ? port : Integer.parseInt(given);
-            if (number > 0 && number <= PORT_MAX) {
-                return match.group("host") + ":" + number;
+        Hosts.Address address = Hosts.read(text, port);
+        // Other members get this text, so it must be in the plain form, and name no interface of this host.
+        if (address != null && !text.contains("%")) {
+            String host = Hosts.bracketed(address.host());
+            String plain = host + ":" + address.port();
+            if (text.equals(host) || text.equals(plain)) {
+                return plain;
             }
         }
         String truncated = UntrustedText.truncate(text, LENGTH_MAX);
