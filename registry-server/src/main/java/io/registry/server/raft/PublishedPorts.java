@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,17 +41,22 @@ public final class PublishedPorts {
             return config;
         }
         ClusterMember published = new ClusterMember(bound.id(), bound.http(), cluster.toString(), raft.toString());
-        boolean follows = leadsTo(raft, group.listen(), bound);
-        if (!follows && !leadsTo(HostPort.of(bound.raft()), group.listen(), bound)) {
-            follows = new MembersFile(config.directory()).read().members().contains(published);
+        List<ClusterMember> stored = new MembersFile(config.directory()).read().members();
+        // Both Raft ports may work, while only the cluster port that is in use does.
+        ClusterMember chosen = (stored.contains(bound) ? Stream.of(bound, published) : Stream.of(published, bound))
+                .filter(each -> reachesItself(each, group.listen()))
+                .findFirst()
+                .orElse(null);
+        if (chosen == null) {
+            chosen = stored.contains(published) ? published : bound;
             LOG.warn(
                     "this member reaches its own Raft port neither at {} nor at {}, and announces {}. If the others cannot"
                             + " reach that, set server.port to the advertised port, and publish all ports unchanged",
                     raft,
                     bound.raft(),
-                    follows ? raft : bound.raft());
+                    chosen.raft());
         }
-        return follows ? config.announcing(published, group.shifted(shift)) : config;
+        return chosen.equals(published) ? config.announcing(published, group.shifted(shift)) : config;
     }
 
     private static HostPort shifted(String address, int shift) {
@@ -59,7 +65,8 @@ public final class PublishedPorts {
     }
 
     /** Sends the member's id as a mark, because another member on this host may answer at the address. */
-    private static boolean leadsTo(HostPort address, InetSocketAddress listen, ClusterMember self) {
+    private static boolean reachesItself(ClusterMember self, InetSocketAddress listen) {
+        HostPort address = HostPort.of(self.raft());
         byte[] mark = self.id().value().getBytes(StandardCharsets.US_ASCII);
         try (ServerSocket port = new ServerSocket();
                 Socket caller = new Socket()) {

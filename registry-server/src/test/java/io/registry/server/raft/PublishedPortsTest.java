@@ -6,6 +6,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
@@ -49,6 +50,19 @@ class PublishedPortsTest {
         new MembersFile(data.resolve("raft"))
                 .write(new GroupMembership.Known(1, List.of(withPortsOf(advertised)), false));
         assertThat(announced(unreached)).isEqualTo(withPortsOf(advertised));
+    }
+
+    @Test
+    void aMemberKeepsItsBoundPortsWhileTheyWork() throws IOException {
+        InetSocketAddress raft = new InetSocketAddress(InetAddress.getLoopbackAddress(), bound - 1000);
+        CutProxy proxy = CutProxy.publishing(advertised - 1000, raft);
+        try (proxy) {
+            assertThat(announced(raft.getPort())).isEqualTo(withPortsOf(advertised));
+
+            new MembersFile(data.resolve("raft"))
+                    .write(new GroupMembership.Known(1, List.of(withPortsOf(bound)), false));
+            assertThat(announced(raft.getPort())).isEqualTo(withPortsOf(bound));
+        }
     }
 
     private ClusterMember announced(int listenPort) throws IOException {
