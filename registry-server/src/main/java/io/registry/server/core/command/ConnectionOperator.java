@@ -7,6 +7,7 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.ClientKind;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
@@ -197,7 +198,7 @@ public final class ConnectionOperator {
             if (services.isLost(service, ip, port)
                     || (!meantOwn
                             && distro.record(HeartbeatIds.of(service, ip, port)) == null
-                            && isOrphaned(service, ip, port))) {
+                            && mayBeOrphaned(service, ip, port))) {
                 // A tombstone for the address reaches all members.
                 ephemeral.withdraw(origin, HeartbeatIds.of(service, ip, port));
             }
@@ -219,15 +220,17 @@ public final class ConnectionOperator {
         return others.size() == own.instances().size() ? List.of() : others;
     }
 
-    private boolean isOrphaned(ServiceKey service, String ip, int port) {
-        return distro.orphanCount() > 0
-                && services.publishers(service).entrySet().stream()
-                        .anyMatch(each -> distro.isOrphan(each.getKey())
-                                && each.getValue().instances().stream()
-                                        .anyMatch(instance -> instance.instance()
-                                                                .port()
-                                                        == port
-                                                && instance.instance().ip().equals(ip)));
+    /** Only its own member knows that a connection is in its grace period, so those of other members count too. */
+    private boolean mayBeOrphaned(ServiceKey service, String ip, int port) {
+        return services.publishers(service).entrySet().stream()
+                .filter(each -> each.getValue().instances().stream()
+                        .map(InstanceBytes::instance)
+                        .anyMatch(instance ->
+                                instance.port() == port && instance.ip().equals(ip)))
+                .map(each -> distro.record(each.getKey()))
+                .anyMatch(record -> record != null
+                        && record.kind() == ClientKind.CONNECTION
+                        && clients.details(record.client()) == null);
     }
 
     private CompletionStage<@Nullable Void> publish(

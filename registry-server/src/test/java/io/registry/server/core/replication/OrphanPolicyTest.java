@@ -15,6 +15,7 @@ import io.registry.server.core.Trio;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.HeartbeatIds;
+import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.net.ip.CallerAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -190,6 +191,32 @@ class OrphanPolicyTest {
 
         assertThat(shown(trio.node(2))).containsExactly("10.0.0.2:80");
         assertThat(shown(trio.node(3))).containsExactly("10.0.0.2:80");
+    }
+
+    @Test
+    void aDeregistrationAtAnotherMemberEndsTheGraceButSparesALiveConnection() {
+        Trio trio = new Trio();
+        ConnectionOperator first = trio.node(1).core.operators().connections();
+        ConnectionOperator second = trio.node(2).core.operators().connections();
+        ClientId cut = new ClientId("cut");
+        ClientId live = new ClientId("live");
+        ClientId back = new ClientId("back");
+        connect(trio.node(1), cut);
+        connect(trio.node(1), live);
+        first.register(CoreFixture.CALLER, cut, ORDERS, INSTANCE);
+        first.register(CoreFixture.CALLER, live, ORDERS, instance("10.0.0.2", 80));
+        first.interrupted(cut);
+        trio.time.advance(Duration.ofSeconds(2));
+        assertThat(shown(trio.node(2))).containsExactly(ADDRESS, "10.0.0.2:80");
+        connect(trio.node(2), back);
+
+        second.deregister(CoreFixture.CALLER, back, ORDERS, INSTANCE.ip(), INSTANCE.port());
+        second.deregister(CoreFixture.CALLER, back, ORDERS, "10.0.0.2", 80);
+        trio.time.advance(Duration.ofSeconds(1));
+
+        for (int member = 1; member <= 3; member++) {
+            assertThat(shown(trio.node(member))).containsExactly("10.0.0.2:80");
+        }
     }
 
     private static void connect(Trio.Node node, ClientId client) {
