@@ -98,7 +98,8 @@ export default {
   'advice.superseded': '请停止该节点。清空数据目录后，它可以加入另一个集群。',
   'text.reverted': '{subject} 的磁盘已回滚，其他节点见过它更晚的一次启动，因此它已让客户端改连其他节点。',
   'advice.reverted': '请检查该节点的时钟并重新启动。如果无效，请清空数据目录后再启动。',
-  'text.other-cluster': '{subject} 属于另一个同名集群，或提交了不同的日志，已被拒绝。同时访问两者的客户端可能得到不同的数据。',
+  'text.other-cluster':
+    '{subject} 属于另一个同名集群，或提交了不同的日志，已被拒绝。同时访问两者的客户端可能得到不同的数据。',
   'advice.other-cluster': '请停止数据已过时的一方。清空数据目录后，它可以重新加入。',
   'text.no-leader': '{subject} 连接不到 Leader，其配置、账号和持久化实例可能滞后 {seconds} 秒。',
   'advice.no-leader': '请恢复多数节点及其 Raft 端口之间的网络。',
