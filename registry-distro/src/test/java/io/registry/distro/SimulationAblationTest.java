@@ -126,7 +126,11 @@ class SimulationAblationTest {
 
     @Test
     void aPausedNodeServesStaleRecordsWithoutLoading() {
-        bothWays(Rule.LOAD_AFTER_STANDSTILL, SimulationAblationTest::aClientMovesWhileAnotherNodeIsFrozen);
+        // Either rule alone keeps this client listed.
+        bothWays(
+                without(Rule.CATCH_UP),
+                without(Rule.CATCH_UP, Rule.LOAD_AFTER_STANDSTILL),
+                SimulationAblationTest::aClientMovesWhileAnotherNodeIsFrozen);
     }
 
     private interface Story {
