@@ -258,8 +258,11 @@ public final class InstanceOperator {
             OverrideTarget target = OverrideTarget.incarnation(key);
             overrides.checkRoom(service, target);
             Double weight = patch.weight();
-            Double meant =
-                    weight == null ? null : services.viewOrAbsent(service).meantWeight(key, weight);
+            // A weight that comes alone is what the caller wants to change.
+            if (weight == null || (patch.enabled() == null && patch.metadata() == null)) {
+                return overrides.patch(service, target, patch);
+            }
+            double meant = services.viewOrAbsent(service).meantWeight(key, weight);
             return overrides.patch(service, target, new InstancePatch(meant, patch.enabled(), patch.metadata()));
         });
     }

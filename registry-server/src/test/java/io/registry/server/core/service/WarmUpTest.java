@@ -235,6 +235,18 @@ class WarmUpTest extends TrafficFixture {
         assertThat(weights()).containsExactlyInAnyOrder(1.0, 1.0, 3.0);
     }
 
+    @Test
+    void aPatchOfTheWeightAloneCountsAlsoIfThatWeightIsShown() {
+        register(IP, instance(IP, 80));
+        assertThat(weight(EAST)).isEqualTo(2);
+
+        core.operators
+                .instances()
+                .patch(orders, new InstanceRef(IP, 80, null, null), new InstancePatch(2.0, null, null));
+
+        assertThat(weight(Viewer.WHOLE)).isEqualTo(2);
+    }
+
     private void write(String way, Instance instance) {
         InstanceOperator instances = core.operators.instances();
         InstanceRef named = new InstanceRef(instance.ip(), instance.port(), null, null);
@@ -242,7 +254,7 @@ class WarmUpTest extends TrafficFixture {
             case "connection" -> register(instance.ip(), instance);
             case "http" -> instances.register(CoreFixture.CALLER, orders, instance);
             case "update" -> instances.update(orders, named, instance.weight(), true, instance.metadata());
-            default -> instances.patch(orders, named, new InstancePatch(instance.weight(), null, null));
+            default -> instances.patch(orders, named, new InstancePatch(instance.weight(), true, null));
         }
     }
 
