@@ -259,7 +259,10 @@ final class PersistentFaults implements AutoCloseable {
         publish(others.get(0), "kept");
         missed.launch();
         awaitProblem(others.get(0), "other-cluster", missed);
-        awaitProblem(missed, "state-stale", missed);
+        Await.until(
+                "advice for " + missed.address(),
+                START_MAX,
+                () -> calls.send(missed.address(), SETTLED, "GET", PROBLEMS).contains("went back to older disks"));
         if (missed.isReady()) {
             violations.add(now + ": " + missed.address() + " is ready with the abandoned log");
         }

@@ -196,7 +196,10 @@ class ScalingTest {
         terminate(4);
         awaitSilent();
         terminate(3);
-        awaitMembers(3);
+        Await.until(
+                "three members",
+                SOON,
+                () -> pods.keySet().stream().allMatch(each -> members(each).size() == 3));
         IntStream.of(2, 1, 0).forEach(this::terminate);
     }
 
