@@ -46,10 +46,11 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- With a common pool of one thread, as on two cores, every CompletableFuture would start a thread of its own. -->
-    <test.jvm-options>-XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.extensions}</test.jvm-options>
+    <test.jvm-options>${test.permissions} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.extensions}</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <test.bounds/>
+    <test.permissions/>
     <!-- Each JVM of the server's tests starts a node. More of them pay only where tests wait, as slow and long ones do. -->
     <server.forks>3</server.forks>
     <!-- Tests with these tags are left out, unless the profile of that name is on. -->
@@ -442,6 +443,16 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Each JVM of the tests would warn of Netty and protobuf. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <test.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.permissions>
+      </properties>
     </profile>
     <profile>
       <!-- Adds the tests with this tag. A test that is chosen by name runs without asking for the profile. -->
