@@ -1,17 +1,17 @@
 package io.registry.testing;
 
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestWatcher;
 import org.opentest4j.TestAbortedException;
 
 /** Adds to a failure the name of the file in which Maven keeps the test's output, and marks the place in that file. */
-public final class OutputFileNote implements AfterEachCallback, AfterAllCallback {
+public final class OutputFileNote implements TestWatcher, AfterAllCallback {
 
     @Override
-    public void afterEach(ExtensionContext context) {
-        Throwable failure = context.getExecutionException().orElse(null);
+    public void testFailed(ExtensionContext context, @Nullable Throwable failure) {
         if (failure == null || failure instanceof TestAbortedException) {
             return;
         }
@@ -24,7 +24,7 @@ public final class OutputFileNote implements AfterEachCallback, AfterAllCallback
 
     @Override
     public void afterAll(ExtensionContext context) {
-        afterEach(context);
+        testFailed(context, context.getExecutionException().orElse(null));
     }
 
     private static final class Note extends Exception {

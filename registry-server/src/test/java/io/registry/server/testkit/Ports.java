@@ -80,7 +80,8 @@ public final class Ports {
 
     private static FileChannel open() {
         try {
-            Path file = Path.of(System.getProperty("java.io.tmpdir"), "registry-test-ports");
+            Path file = Path.of(
+                    System.getProperty("java.io.tmpdir"), "registry-test-ports-" + System.getProperty("user.name"));
             return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
