@@ -226,9 +226,13 @@ class RollingUpgradeIT {
                     SETTLED,
                     () -> !calls.shown(member, SERVICE).isEmpty());
             assertThat(calls.shown(member, SERVICE)).containsExactly(SERVING);
-            assertThat(call(member, "POST", "/v3/auth/user/login", "username", "shop", "password", PASSWORD)
-                            .body())
-                    .contains("\"username\":\"shop\"");
+            // A member turns logins away while it hashes the passwords of the writers.
+            Await.until("a login at " + member, SETTLED, () -> {
+                Answer login = calls.exchange(
+                        member, SETTLED, "POST", "/v3/auth/user/login", "username", "shop", "password", PASSWORD);
+                assertThat(login.body()).containsAnyOf("\"username\":\"shop\"", "too many logins are in progress");
+                return login.status() == 200;
+            });
             assertThat(call(
                                     member,
                                     "GET",
