@@ -27,6 +27,8 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Lists client connections and their count per member, and migrates connections to other members. */
 final class LoaderRoutes {
@@ -81,7 +83,18 @@ final class LoaderRoutes {
             boolean completed) {}
 
     /** Nacos 2 has the figures in {@code metric}, and Nacos 3 beside the address. */
-    record Detail(String address, Metric metric, int sdkConCount, int conCount, String load, String cpu) {}
+    record Detail(
+            String address,
+            Metric metric,
+            @Nullable Integer sdkConCount,
+            @Nullable Integer conCount,
+            @Nullable String load,
+            @Nullable String cpu) {
+
+        Detail forV2() {
+            return new Detail(address, metric, null, null, null, null);
+        }
+    }
 
     record Metric(String load, String sdkConCount, String cpu, String conCount) {}
 
@@ -222,14 +235,16 @@ final class LoaderRoutes {
     }
 
     private Operation clusterV3Operation() {
-        return Operation.of(CLUSTER, call -> RecordJson.success(cluster(call))).returns(ClusterLoad.class);
+        return Operation.of(CLUSTER, call -> RecordJson.success(cluster(call, UnaryOperator.identity())))
+                .returns(ClusterLoad.class);
     }
 
     private Operation clusterV2Operation() {
-        return Operation.of(CLUSTER, call -> RecordJson.bare(cluster(call))).returnsBare(ClusterLoad.class);
+        return Operation.of(CLUSTER, call -> RecordJson.bare(cluster(call, Detail::forV2)))
+                .returnsBare(ClusterLoad.class);
     }
 
-    private ClusterLoad cluster(HttpCall call) {
+    private ClusterLoad cluster(HttpCall call, UnaryOperator<Detail> shape) {
         List<MemberLoads.Report> members = call.await(loads.everywhere(Members.DEADLINE));
         IntSummaryStatistics counts = new IntSummaryStatistics();
         List<Detail> details = new ArrayList<>();
@@ -253,7 +268,7 @@ final class LoaderRoutes {
                 members.size(),
                 details.size(),
                 average * (1 + DEFAULT_FACTOR),
-                details,
+                details.stream().map(shape).toList(),
                 details.size() == members.size());
     }
 }
