@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The built jar against a real server. Only on Linux does every row have a figure. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class BenchmarkIT {
 
     private static final String PASSWORD = "pass:word&=1";

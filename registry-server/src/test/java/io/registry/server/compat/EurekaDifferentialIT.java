@@ -26,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  * differences that {@code docs/reference/protocols.md} lists.
  */
 @ExtendWith(SharedServer.class)
+@Tag("long")
 class EurekaDifferentialIT {
 
     private static final int EUREKA_PORT = Ports.free();
@@ -147,7 +148,6 @@ class EurekaDifferentialIT {
         play(1);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("seeds")
     void randomCallsGiveTheSameAnswersForMoreSeeds(long seed) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK works beside whatever versions of common libraries an application has, even where theirs come first. */
+@Tag("long")
 class SdkClashIT {
 
     private static final Duration SOON = Duration.ofSeconds(15);
@@ -76,13 +77,11 @@ class SdkClashIT {
         assertSdkWorks(name, classPath(name, libraries));
     }
 
-    @Tag("long")
     @Test
     void sdkWorksBehindTheTransportOfGrpc175() {
         assertSdkWorks("grpc-1.75", classPath("grpc-1.75", List.of("io.grpc:grpc-netty-shaded:1.75.0")));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"1.63.0", "1.75.0", "1.81.0"})
     void sdkWorksWithGrpcPinnedByItsBom(String version) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The editor and the versions of entries in Chromium, for a user with rights on one namespace. */
+@Tag("long")
 class EditorIT extends BrowserSuite {
     private static final String USER = "alice";
     private static final String NAMESPACE = "staging";
@@ -113,7 +114,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void savingTheEntriesOfAnExportUnchangedChangesNoByte() throws IOException {
         entries.upload("/import?namespaceId=" + NAMESPACE, Entries.nacosExport());
         List<String> names = List.of(
@@ -162,7 +162,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void aMegabyteIsEditedInManyLinesAndInOne() {
         for (String end : List.of("\r\n", " ")) {
             String text = IntStream.range(0, 50_000)
@@ -203,7 +202,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void aNewDescriptionLeavesAConcurrentTextAlone() {
         edit("described", "base");
         page.getByLabel("Description").fill("mine");
@@ -218,7 +216,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void aTextFromALaggingMemberIsReadAgain() {
         store("lagging", "old");
         String old = "{\"code\":0,\"data\":" + api.get("admin/cs/config?" + key("lagging")) + "}";
@@ -313,7 +310,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void anAdministratorFindsALeakWithoutSeeingItAndPurgesIt() throws IOException {
         store("leak", "x".repeat(50_000) + " token=hunter4");
         try (Tab admin = chromium.open(server, "en", "configuration?namespaceId=" + NAMESPACE + "&text=hunter4")) {
@@ -387,7 +383,6 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
-    @Tag("long")
     void unsavedEditsSurviveNavigationARefusedReloadALostConnectionAndALogin() throws IOException {
         Locator text = page.locator(".ace_text-layer");
         edit("draft", "one");
