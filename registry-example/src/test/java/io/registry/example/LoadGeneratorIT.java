@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The load generator, by the command of the manual and with another port. */
+@Tag("long")
 class LoadGeneratorIT extends WithServer {
 
     @Test
-    @Tag("long")
     void theLoadGeneratorReportsFiguresAndDeregisters() {
         try (Child program = start("LoadGenerator")) {
             assertThat(program.awaitEnd()).as(program.output()).isZero();
