@@ -27,6 +27,7 @@
     <module>registry-api</module>
     <module>registry-proto</module>
     <module>registry-distro</module>
+    <module>registry-core</module>
     <module>registry-server</module>
     <module>registry-client</module>
     <module>registry-junit</module>
@@ -141,6 +142,11 @@
       <dependency>
         <groupId>io.registry</groupId>
         <artifactId>registry-distro</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.registry</groupId>
+        <artifactId>registry-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -29,6 +29,10 @@
   <dependencies>
     <dependency>
       <groupId>io.registry</groupId>
+      <artifactId>registry-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.registry</groupId>
       <artifactId>registry-proto</artifactId>
     </dependency>
     <dependency>
@@ -130,6 +134,14 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- CoreFixture and the other fixtures of the core's tests. -->
+      <groupId>io.registry</groupId>
+      <artifactId>registry-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Drives the machine's Chromium, with the machine's Node instead of a bundled one. -->
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
@@ -185,28 +197,6 @@
   <build>
     <finalName>registry-server</finalName>
     <plugins>
-      <plugin>
-        <!-- Compiles src/main/proto with the protoc that Maven Central has for this platform. -->
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <version>${protobuf-plugin.version}</version>
-        <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <sourceDirectories>
-            <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
-          </sourceDirectories>
-          <!-- The schemas import only each other, so no jar is searched for others. -->
-          <ignoreProjectDependencies>true</ignoreProjectDependencies>
-          <fatalWarnings>true</fatalWarnings>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>generate</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>

@@ -64,7 +64,7 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
         List<Path> classes;
         try (Stream<Path> modules = Files.list(root)) {
             classes = modules.filter(module -> Files.isDirectory(module.resolve("src/main/java")))
-                    .filter(module -> !module.endsWith("registry-server"))
+                    .filter(module -> !module.endsWith("registry-server") && !module.endsWith("registry-core"))
                     .map(module -> module.resolve("target/classes"))
                     .toList();
         }

@@ -71,7 +71,7 @@ final class NamingSimulation {
         } catch (RuntimeException | Violation e) {
             throw new Violation(
                     e.getMessage() + "\n  seed " + seed + " " + kind + "\n  " + world.plan() + "\n"
-                            + world.trace().lastEvents() + "  again: mvn test -pl registry-server -am"
+                            + world.trace().lastEvents() + "  again: mvn test -pl registry-core -am"
                             + " -Dtest=NamingSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dsim.first=" + seed
                             + " -Dsim.count=1",
                     e);

@@ -1,10 +1,22 @@
 package io.registry.server.core.member;
 
-import io.registry.server.http.PeerJson;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Builds {@link Members} that have no thread, and count no member as down. */
 public final class TestMembers {
+
+    private static final PeerCall.Json JSON = new PeerCall.Json() {
+        @Override
+        public String write(Object value) {
+            return JsonMapper.shared().writeValueAsString(value);
+        }
+
+        @Override
+        public <T> T read(String text, Class<T> type) {
+            return JsonMapper.shared().readValue(text, type);
+        }
+    };
 
     private TestMembers() {}
 
@@ -15,7 +27,7 @@ public final class TestMembers {
                 peers,
                 member -> CompletableFuture.completedFuture(false),
                 () -> 0,
-                new PeerJson(),
+                JSON,
                 Runnable::run);
     }
 
