@@ -2,8 +2,8 @@ package io.registry.server.archive;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
 import java.io.StringReader;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.server.auth.Authenticator.Identity;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -3,7 +3,7 @@ package io.registry.server.auth;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.LoginLimits.Caller;
 import io.registry.server.auth.LoginLimits.Charge;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.text.Normalizer;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.Accounts;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;

@@ -1,6 +1,6 @@
 package io.registry.server.auth;
 
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import java.time.Duration;
 
 /** The response to a login, as Nacos's clients read it. {@code tokenTtl} is in seconds. */

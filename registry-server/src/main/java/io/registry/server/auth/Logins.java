@@ -4,7 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.LoginLimits.Caller;
 import io.registry.server.auth.LoginLimits.Charge;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.ApiToken;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 
 /**
  * The services or configuration entries that a call accesses. Each name may be {@link #ALL}.

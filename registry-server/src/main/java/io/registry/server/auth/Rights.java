@@ -1,9 +1,9 @@
 package io.registry.server.auth;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.Accounts;
-import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.model.account.Permission;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

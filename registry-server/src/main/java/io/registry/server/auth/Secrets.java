@@ -1,6 +1,6 @@
 package io.registry.server.auth;
 
-import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.model.account.SigningKey;
 import java.security.SecureRandom;
 import java.util.Base64;
 

@@ -5,7 +5,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Grant;
 import io.registry.server.auth.Principal;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;

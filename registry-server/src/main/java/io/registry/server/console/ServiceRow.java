@@ -2,9 +2,9 @@ package io.registry.server.console;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.outage.Outage;
 import io.registry.server.core.outage.Outages;
-import io.registry.server.core.persistent.ServiceMetadata;
 import io.registry.server.core.service.ServiceView;
 import java.util.Locale;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.registry.server.diagnostics;
 
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Credentials;
 import io.registry.server.auth.Principal;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.model.config.GrayClient;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import io.registry.server.auth.Principal;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.Viewer;

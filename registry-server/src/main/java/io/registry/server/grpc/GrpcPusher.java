@@ -3,7 +3,7 @@ package io.registry.server.grpc;
 import io.registry.proto.codec.Pushes;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.ConfigRequest;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.FuzzyCatalog;
 import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.push.Push;

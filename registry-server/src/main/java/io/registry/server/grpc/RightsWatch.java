@@ -11,7 +11,7 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.ConnectionResources;
-import io.registry.server.core.persistent.Accounts;
+import io.registry.server.core.model.account.Accounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

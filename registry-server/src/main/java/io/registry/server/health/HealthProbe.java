@@ -1,6 +1,6 @@
 package io.registry.server.health;
 
-import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.diagnostics.CheckResults;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -26,7 +26,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.registry.api.text.Hosts;
 import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroTimer;
-import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.diagnostics.CheckResults.Reason;
 import io.registry.server.net.ip.IpAddresses;
 import java.net.ConnectException;

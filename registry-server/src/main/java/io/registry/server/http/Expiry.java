@@ -1,7 +1,7 @@
 package io.registry.server.http;
 
 import io.registry.server.core.command.OverrideOperator;
-import io.registry.server.core.persistent.InstanceOverride;
+import io.registry.server.core.model.naming.InstanceOverride;
 import org.jspecify.annotations.Nullable;
 
 /** The parameters that end an override, a drain or an API token. */

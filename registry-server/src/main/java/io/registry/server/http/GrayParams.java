@@ -2,7 +2,7 @@ package io.registry.server.http;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.GrayRules;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.GrayRule;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.registry.server.mirror;
 
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.remote.RemoteException;

@@ -2,7 +2,7 @@ package io.registry.server.mirror;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.client.server.ServerAddress;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;

@@ -7,7 +7,7 @@ import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
 import io.registry.server.core.client.MirrorIds;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.EntryLists;

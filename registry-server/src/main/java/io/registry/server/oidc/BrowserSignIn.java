@@ -8,7 +8,7 @@ import io.registry.server.auth.Login;
 import io.registry.server.auth.LoginSource.RefusedException;
 import io.registry.server.auth.Tokens;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
 import io.registry.server.http.Param;

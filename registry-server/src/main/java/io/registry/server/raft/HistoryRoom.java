@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -108,7 +107,7 @@ final class HistoryRoom {
     private CompletableFuture<?> limit(long room) {
         bytesMax = room;
         return store.state().history().bytes() > room
-                ? log.propose(new PersistentCommand.TrimHistory(0, room, HistoryRules.of(log)))
+                ? log.propose(new PersistentCommand.TrimHistory(0, room, log.historyRules()))
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(null);
     }

@@ -1,8 +1,8 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ClusterSwitches;
-import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.storage.AtomicFile;

@@ -2,7 +2,7 @@ package io.registry.server.remote;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,7 +5,7 @@ import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.codec.Sha256;
-import io.registry.server.core.persistent.SigningKey;
+import io.registry.server.core.model.account.SigningKey;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static io.registry.server.settings.LoginSourceSettings.GROUP_ROLES;
 import static io.registry.server.settings.LoginSourceSettings.LDAP;
 import static io.registry.server.settings.LoginSourceSettings.OIDC;
 
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashMap;

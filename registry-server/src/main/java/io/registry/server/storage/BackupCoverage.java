@@ -1,21 +1,21 @@
 package io.registry.server.storage;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.ApiToken;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
-import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.GrayRelease;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.core.persistent.ImportMark;
-import io.registry.server.core.persistent.Namespace;
-import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateCodec;
-import io.registry.server.core.persistent.TrafficRule;
-import io.registry.server.core.persistent.Zone;
 import java.io.IOException;
 
 /**

@@ -4,25 +4,26 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandCodec;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
-import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.GrayRelease;
 import io.registry.server.core.persistent.ImportMark;
-import io.registry.server.core.persistent.Namespace;
-import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.core.persistent.SigningKey;
 import io.registry.server.core.persistent.StateBytes;
 import io.registry.server.core.persistent.StateCodec;
-import io.registry.server.core.persistent.TrafficRule;
-import io.registry.server.core.persistent.Zone;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -254,7 +255,7 @@ public record BackupFile(
         @Override
         public void grayRelease(ConfigKey key, GrayRelease release) {
             grayReleases++;
-            heapBytes += StateBytes.grayRelease(key, release);
+            heapBytes += ConfigBytes.grayRelease(key, release);
             changes.grayRelease(key, release);
         }
 
@@ -298,7 +299,7 @@ public record BackupFile(
         @Override
         public void config(ConfigKey key, ConfigEntry entry) {
             configuration++;
-            heapBytes += StateBytes.config(key, entry);
+            heapBytes += ConfigBytes.config(key, entry);
             changes.config(key, entry);
         }
 

@@ -2,8 +2,8 @@ package io.registry.server.traffic;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.TrafficOperator;
-import io.registry.server.core.persistent.Traffic;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;

@@ -1,8 +1,8 @@
 package io.registry.server.traffic;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.Traffic;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.model.naming.TrafficRule;
 import org.jspecify.annotations.Nullable;
 
 /** A traffic rule in responses. The default of a namespace has no group and no service. */

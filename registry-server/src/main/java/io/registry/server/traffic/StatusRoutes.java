@@ -4,7 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.Traffic;
+import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Subset;

@@ -1,7 +1,7 @@
 package io.registry.server.traffic;
 
 import io.registry.server.core.command.TrafficOperator;
-import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;

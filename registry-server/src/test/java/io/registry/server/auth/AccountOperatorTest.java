@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
-import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

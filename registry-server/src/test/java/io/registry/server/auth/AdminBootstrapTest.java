@@ -3,7 +3,7 @@ package io.registry.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.LateLog;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.io.IOException;

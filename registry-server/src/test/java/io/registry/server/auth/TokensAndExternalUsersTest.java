@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.LateLog;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.registry.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.SigningKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

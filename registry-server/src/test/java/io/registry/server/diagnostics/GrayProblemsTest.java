@@ -3,12 +3,12 @@ package io.registry.server.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +41,8 @@ class GrayProblemsTest {
         store.apply(new PersistentCommand.PublishGray(KEY, "x", rule, edit, null, stamp(atMillis)));
     }
 
-    private static Stamp stamp(long atMillis) {
-        return new Stamp("", "", atMillis, atMillis, 10, 100_000);
+    private static WriteContext stamp(long atMillis) {
+        return new WriteContext("", "", atMillis, atMillis, 10, 100_000);
     }
 
     private List<Problem> problems(long nowMillis) {

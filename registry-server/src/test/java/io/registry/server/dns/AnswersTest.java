@@ -10,13 +10,13 @@ import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.TrafficOperator;
-import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.InstanceOverride;
-import io.registry.server.core.persistent.InstancePatch;
-import io.registry.server.core.persistent.OverrideTarget;
-import io.registry.server.core.persistent.Selector;
-import io.registry.server.core.persistent.ServiceMetadata;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.InstancePatch;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.Selector;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.TrafficRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -65,8 +65,8 @@ class AnswersTest {
         TrafficOperator traffic = dns.core.operators.traffic();
 
         traffic.putZone(
-                new io.registry.server.core.persistent.Zone("here", List.of("127.0.0.1", ONE + "/32", "10.0.0.3")));
-        traffic.putZone(new io.registry.server.core.persistent.Zone("there", List.of(TWO, "fd00::/8")));
+                new io.registry.server.core.model.naming.Zone("here", List.of("127.0.0.1", ONE + "/32", "10.0.0.3")));
+        traffic.putZone(new io.registry.server.core.model.naming.Zone("there", List.of(TWO, "fd00::/8")));
         dns.publish(ORDERS, Instance.of(ONE, 80), Instance.of(TWO, 80), Instance.of("fd00::1", 80));
         traffic.putRule(ORDERS, new TrafficRule(true, 1, 0, 60));
 

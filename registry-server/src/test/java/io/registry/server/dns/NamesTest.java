@@ -9,7 +9,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.model.naming.ServiceMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.registry.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -14,8 +14,8 @@ import io.registry.proto.payload.ServiceListRequest;
 import io.registry.proto.payload.WireInstance;
 import io.registry.server.auth.Credentials;
 import io.registry.server.core.CoreFixture;
+import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.persistent.ServiceMetadata;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.registry.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.testkit.RawConnections;
 import java.io.IOException;
 import java.net.InetAddress;

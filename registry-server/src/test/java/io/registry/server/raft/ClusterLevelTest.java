@@ -3,15 +3,15 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.core.persistent.HistoryRules;
-import io.registry.server.core.persistent.InstanceOverride;
-import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.PersistentCommand;
-import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.GroupMembership.Known;
 import java.io.IOException;
@@ -85,7 +85,7 @@ class ClusterLevelTest {
                             new PersistentCommand.PurgeHistory(key, 1),
                             7,
                             new PersistentCommand.DeleteConfig(
-                                    key, new Stamp("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")),
+                                    key, new WriteContext("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")),
                             7,
                             ROLE,
                             8)

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.LateLog;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
@@ -239,7 +239,7 @@ class DiskBudgetTest {
                 new ConfigKey("", "g", "entry"),
                 new ConfigEdit(text, "md5-" + version, null, "", null, "", null, null),
                 null,
-                new Stamp("", "", version, version, 1_000, bytesMax, HistoryRules.LEVEL_5));
+                new WriteContext("", "", version, version, 1_000, bytesMax, HistoryRules.LEVEL_5));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.Namespace;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;

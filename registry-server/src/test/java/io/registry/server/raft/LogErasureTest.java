@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandCodec;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigKey;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.core.persistent.Stamp;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.FileSearch;
@@ -234,7 +234,7 @@ class LogErasureTest {
         for (String text : List.of("password: " + MARKER, "changed")) {
             var edit = new ConfigEdit(text, "md5-" + ++writes, null, "", null, "", null, null);
             log.insist(new PersistentCommand.PublishConfig(
-                    KEY, edit, null, new Stamp("", "", writes, writes, 30, 1 << 20)));
+                    KEY, edit, null, new WriteContext("", "", writes, writes, 30, 1 << 20)));
         }
     }
 

@@ -77,7 +77,8 @@ class ChecklistTest {
         Set<String> names = new TreeSet<>();
         try (Stream<Path> sources = Files.walk(Path.of("src/test/java"));
                 Stream<Path> ofCore = Files.walk(Path.of("../registry-core/src/test/java"))) {
-            for (Path source : Stream.concat(sources, ofCore).filter(Files::isRegularFile).toList()) {
+            for (Path source :
+                    Stream.concat(sources, ofCore).filter(Files::isRegularFile).toList()) {
                 if (!source.endsWith("ChecklistTest.java")) {
                     NUMBER.matcher(Files.readString(source)).results().forEach(hit -> names.add(hit.group()));
                 }

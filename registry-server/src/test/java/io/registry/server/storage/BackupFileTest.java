@@ -7,29 +7,29 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.FakeLog;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
-import io.registry.server.core.persistent.Drain;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.core.persistent.GrayRelease;
-import io.registry.server.core.persistent.GrayRule;
-import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.ImportMark;
-import io.registry.server.core.persistent.Namespace;
-import io.registry.server.core.persistent.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
 import io.registry.server.core.persistent.Rewind;
-import io.registry.server.core.persistent.SigningKey;
-import io.registry.server.core.persistent.Stamp;
 import io.registry.server.core.persistent.StateCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -107,7 +107,7 @@ class BackupFileTest {
         PersistentState saved = edited(key, 20).state();
         PersistentStore store = edited(new ConfigKey("", "G", "gone"), 2);
         store.apply(new PersistentCommand.DeleteConfig(
-                new ConfigKey("", "G", "gone"), new Stamp("", "", 9, 9, 30, 1 << 20)));
+                new ConfigKey("", "G", "gone"), new WriteContext("", "", 9, 9, 30, 1 << 20)));
 
         restore(check(bytes(saved)), store, Long.MAX_VALUE);
 
@@ -144,7 +144,8 @@ class BackupFileTest {
                 new ConfigEdit("text 1", "md5-1", null, "", null, "", null, List.of("tag", "newer")))) {
             PersistentStore store = edited(key, 1);
             BackupFile file = check(bytes(store.state()));
-            store.apply(new PersistentCommand.PublishConfig(key, later, null, new Stamp("", "", 9, 9, 30, 1 << 20)));
+            store.apply(
+                    new PersistentCommand.PublishConfig(key, later, null, new WriteContext("", "", 9, 9, 30, 1 << 20)));
             PersistentState before = store.state();
 
             assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
@@ -158,7 +159,7 @@ class BackupFileTest {
         for (int i = 1; i <= times; i++) {
             ConfigEdit edit = new ConfigEdit("text " + i, "md5-" + i, null, "", null, "", "about", List.of("tag"));
             store.apply(new PersistentCommand.PublishConfig(
-                    key, edit, null, new Stamp("ann", "127.0.0.1", i, i, 30, 1 << 20)));
+                    key, edit, null, new WriteContext("ann", "127.0.0.1", i, i, 30, 1 << 20)));
         }
         return store;
     }
@@ -195,7 +196,7 @@ class BackupFileTest {
         for (int i = 0; store.bytes() < heap * percent / 100; i++) {
             ConfigEdit edit = new ConfigEdit(text, "md5", null, "", null, "", null, null);
             store.apply(new PersistentCommand.PublishConfig(
-                    new ConfigKey("", "G", "e" + i), edit, null, new Stamp("", "", i, i, 30, heap / 8)));
+                    new ConfigKey("", "G", "e" + i), edit, null, new WriteContext("", "", i, i, 30, heap / 8)));
         }
         return saved(store.state());
     }

@@ -5,8 +5,8 @@ import static io.registry.server.core.CoreFixture.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.persistent.TrafficRule;
-import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.Viewer;

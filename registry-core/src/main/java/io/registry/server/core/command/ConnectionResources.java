@@ -1,7 +1,7 @@
 package io.registry.server.core.command;
 
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.FuzzyPattern;
 import java.util.List;
 import java.util.Set;

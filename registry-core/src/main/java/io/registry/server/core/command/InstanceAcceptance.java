@@ -8,7 +8,7 @@ import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.InstanceInterner;
-import io.registry.server.core.persistent.InstancePatch;
+import io.registry.server.core.model.naming.InstancePatch;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -2,7 +2,7 @@ package io.registry.server.core.config;
 
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.persistent.ConfigChange;
+import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.persistent.PersistentChange;
 import java.util.function.Consumer;
 

@@ -3,7 +3,7 @@ package io.registry.server.core.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.regex.Pattern;
 
 /** Validates configuration keys. Error messages start with the text that Nacos clients know. */

@@ -3,7 +3,7 @@ package io.registry.server.core.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

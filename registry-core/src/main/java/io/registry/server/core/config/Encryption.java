@@ -1,8 +1,8 @@
 package io.registry.server.core.config;
 
 import io.registry.server.core.config.ConfigOperator.Draft;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,18 +3,18 @@ package io.registry.server.core.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigTexts;
-import io.registry.server.core.persistent.GrayRelease;
-import io.registry.server.core.persistent.GrayReleases;
-import io.registry.server.core.persistent.GrayRule;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Stamp;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +72,7 @@ public final class GrayOperator {
         if (edit != null && texts.gray().named(name) == null) {
             configuration.checkRoom(1);
         }
-        Stamp stamp = configuration.history().stamp(origin, draft.message());
+        WriteContext stamp = configuration.history().stamp(origin, draft.message());
         return log.propose(new PersistentCommand.PublishGray(
                         key, name, rule, edit, replaces.isBlank() ? null : replaces, stamp))
                 .thenAccept(result -> {
@@ -158,7 +158,7 @@ public final class GrayOperator {
     public CompletionStage<@Nullable Void> promote(
             Origin origin, ConfigKey key, String name, String grayMd5, @Nullable String plainMd5, String message) {
         GrayRules.name(name);
-        Stamp stamp = configuration.history().stamp(origin, message);
+        WriteContext stamp = configuration.history().stamp(origin, message);
         return log.whenCurrent(() -> {
                     ConfigTexts texts = store.state().texts(key);
                     GrayRelease release = texts.gray().named(name);

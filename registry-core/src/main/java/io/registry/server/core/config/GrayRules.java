@@ -2,8 +2,8 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.GrayClient;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.net.ip.IpNetworks;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -4,17 +4,16 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
-import io.registry.server.core.persistent.GrayRelease;
-import io.registry.server.core.persistent.HistoryRules;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Rewind;
-import io.registry.server.core.persistent.Stamp;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -165,7 +164,7 @@ public final class HistoryOperator {
     public Rewind preview(String namespace, long atMillis) {
         ConfigNames.namespace(namespace);
         ConfigOperator.checkComplete(complete.getAsBoolean(), "the history of a namespace");
-        return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), HistoryRules.of(log));
+        return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), log.historyRules());
     }
 
     /** Counts the gray releases that a rewind leaves in force. */
@@ -209,9 +208,9 @@ public final class HistoryOperator {
         });
     }
 
-    private CompletionStage<Rewind> rewind(Origin origin, int attempts, Function<Stamp, Rewind> planner) {
+    private CompletionStage<Rewind> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
         return log.whenCurrent(() -> {
-            Stamp stamp = stamp(origin);
+            WriteContext stamp = stamp(origin);
             Rewind plan = planner.apply(stamp);
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(plan);
@@ -253,7 +252,7 @@ public final class HistoryOperator {
             return CompletableFuture.<@Nullable Void>completedFuture(null);
         }
         return log.propose(new PersistentCommand.TrimHistory(
-                        millis, limits.history().bytes(), HistoryRules.of(log)))
+                        millis, limits.history().bytes(), log.historyRules()))
                 .thenCompose(result -> trimBefore(millis));
     }
 
@@ -268,19 +267,19 @@ public final class HistoryOperator {
                         .exceeds(beforeMillis, limits.history().bytes());
     }
 
-    Stamp stamp(Origin origin) {
+    WriteContext stamp(Origin origin) {
         return stamp(origin, "");
     }
 
-    Stamp stamp(Origin origin, String message) {
-        return new Stamp(
+    WriteContext stamp(Origin origin, String message) {
+        return new WriteContext(
                 Objects.requireNonNullElse(origin.user(), ""),
                 origin.apparentAddress(),
                 wallMillis.getAsLong(),
                 ids.getAsLong(),
                 limits.history().versions(),
                 Math.min(limits.history().bytes(), log.historyBytesMax()),
-                HistoryRules.of(log),
+                log.historyRules(),
                 Drafts.message(message));
     }
 }

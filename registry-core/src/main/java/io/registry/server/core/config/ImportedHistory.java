@@ -2,16 +2,16 @@ package io.registry.server.core.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigHistory;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.Stamp;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +47,7 @@ final class ImportedHistory {
      *
      * @param versions the oldest first; those that are no later than the newest one here are left out
      */
-    CompletionStage<CommandResult> create(ConfigKey key, ConfigEdit edit, List<Version> versions, Stamp stamp) {
+    CompletionStage<CommandResult> create(ConfigKey key, ConfigEdit edit, List<Version> versions, WriteContext stamp) {
         return log.whenCurrent(() -> {
             if (store.state().configuration().containsKey(key)) {
                 return CompletableFuture.completedFuture(CommandResult.CONFLICT);
@@ -64,7 +64,7 @@ final class ImportedHistory {
         });
     }
 
-    private CompletionStage<@Nullable Void> add(ConfigKey key, Version version, Stamp stamp, int attempts) {
+    private CompletionStage<@Nullable Void> add(ConfigKey key, Version version, WriteContext stamp, int attempts) {
         ConfigHistory history = store.state().history();
         ConfigVersion before = history.newest(key);
         // The other clock may be wrong, but the times of an entry never fall and never lie ahead.
@@ -98,14 +98,14 @@ final class ImportedHistory {
     }
 
     /** A restored version is stored whatever the bounds. */
-    private CompletionStage<CommandResult> trim(Stamp stamp) {
+    private CompletionStage<CommandResult> trim(WriteContext stamp) {
         return store.state().history().exceeds(0, stamp.bytesMax())
                 ? log.propose(new PersistentCommand.TrimHistory(0, stamp.bytesMax(), stamp.rules()))
                 : CompletableFuture.completedFuture(CommandResult.DONE);
     }
 
     /** The text is that of the newest version's change. Without such a version it gets one, like any publication. */
-    private PersistentCommand creation(ConfigKey key, ConfigEdit edit, Stamp stamp) {
+    private PersistentCommand creation(ConfigKey key, ConfigEdit edit, WriteContext stamp) {
         ConfigVersion newest = store.state().history().newest(key);
         String noText = "";
         return newest != null && lives(newest)

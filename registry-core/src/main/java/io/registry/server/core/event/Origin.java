@@ -2,8 +2,8 @@ package io.registry.server.core.event;
 
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.Account;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.net.ip.CallerAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.registry.server.core.event;
 import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.ConfigChange;
-import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.naming.Drain;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

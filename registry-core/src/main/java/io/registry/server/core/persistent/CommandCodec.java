@@ -7,6 +7,9 @@ import static io.registry.server.core.persistent.ValueCodecs.toPairs;
 
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.schema.PersistentProto;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -440,7 +443,7 @@ public final class CommandCodec {
             case DELETE_CONFIG -> {
                 var delete = entry.getDeleteConfig();
                 ConfigKey key = fromMessage(delete.getKey());
-                Stamp stamp = fromMessage(delete.getStamp());
+                WriteContext stamp = fromMessage(delete.getStamp());
                 yield delete.hasExpectedMd5()
                         ? new PersistentCommand.DeleteConfigIf(key, delete.getExpectedMd5(), stamp)
                         : new PersistentCommand.DeleteConfig(key, stamp);

@@ -1,5 +1,8 @@
 package io.registry.server.core.persistent;
 
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+
 /**
  * Versions of what members can store. An older member halts at a command that it does not know, so each command names
  * the level that it needs, and may be proposed only when the cluster has committed that level. A new cluster begins at
@@ -33,13 +36,13 @@ public final class FeatureLevel {
     /** Versions with a message, and the purge of an entry's versions. */
     public static final int MESSAGES_AND_PURGES = 7;
 
-    /** {@link ApiToken}s, external users, roles without users, and the removal of administrators. */
+    /** {@code ApiToken}s, external users, roles without users, and the removal of administrators. */
     public static final int ACCOUNTS = 8;
 
-    /** {@link GrayRelease}s and their versions. */
+    /** {@code GrayRelease}s and their versions. */
     public static final int GRAY_RELEASES = 9;
 
-    /** {@link Zone}s and {@link TrafficRule}s. */
+    /** {@code Zone}s and {@code TrafficRule}s. */
     public static final int TRAFFIC = 10;
 
     /** All that version 1.1.0 stores and 1.0.0 cannot read. */
@@ -62,6 +65,17 @@ public final class FeatureLevel {
         }
         // Members that commit no level stored these only after all had confirmed them.
         return state.configuration().isEmpty() && state.drains().isEmpty() ? BASE : CONFIGURATION;
+    }
+
+    static int neededBy(WriteContext context) {
+        return context.message().isEmpty() ? neededBy(context.rules()) : MESSAGES_AND_PURGES;
+    }
+
+    static int neededBy(HistoryRules rules) {
+        return switch (rules) {
+            case LEVEL_3 -> HISTORY;
+            case LEVEL_5 -> HISTORY_SHARES;
+        };
     }
 
     /** Returns the command that commits a level. */

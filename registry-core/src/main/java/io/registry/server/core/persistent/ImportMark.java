@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.config.ConfigKey;
 import org.jspecify.annotations.Nullable;
 
 /**

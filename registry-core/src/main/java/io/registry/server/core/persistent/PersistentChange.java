@@ -1,6 +1,8 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.naming.OverrideTarget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,33 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.OrderedMaps;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.InstancePatch;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -169,7 +196,7 @@ public sealed interface PersistentCommand {
             implements PersistentCommand {
         public MergeMetadata {
             instances = List.copyOf(instances);
-            metadata = PersistentState.ordered(metadata);
+            metadata = OrderedMaps.copyOf(metadata);
         }
 
         @Override
@@ -578,7 +605,8 @@ public sealed interface PersistentCommand {
      * @param replaces as in {@link PutConfig}; it must hold even if the edit changes nothing
      */
     record PublishConfig(
-            ConfigKey key, ConfigEdit edit, @Nullable String replaces, Stamp stamp) implements PersistentCommand {
+            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext stamp)
+            implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -594,7 +622,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.featureLevel();
+            return FeatureLevel.neededBy(stamp);
         }
     }
 
@@ -603,7 +631,7 @@ public sealed interface PersistentCommand {
             ConfigKey key,
             @Nullable String description,
             @Nullable List<String> tags,
-            Stamp stamp) implements PersistentCommand {
+            WriteContext stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -622,7 +650,7 @@ public sealed interface PersistentCommand {
     }
 
     /** Removes a configuration entry and its gray releases, and records their versions. */
-    record DeleteConfig(ConfigKey key, Stamp stamp) implements PersistentCommand {
+    record DeleteConfig(ConfigKey key, WriteContext stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.state().texts(key).isAbsent() ? editor.absent() : editor.changeConfig(key, null, stamp);
@@ -630,12 +658,12 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.featureLevel();
+            return FeatureLevel.neededBy(stamp);
         }
     }
 
     /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
-    record DeleteConfigIf(ConfigKey key, String expectedMd5, Stamp stamp) implements PersistentCommand {
+    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -646,7 +674,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return Math.max(FeatureLevel.CONDITIONAL_REMOVAL, stamp.featureLevel());
+            return Math.max(FeatureLevel.CONDITIONAL_REMOVAL, FeatureLevel.neededBy(stamp));
         }
     }
 
@@ -656,7 +684,8 @@ public sealed interface PersistentCommand {
      * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
      */
     record RollBackConfig(
-            ConfigKey key, long versionId, @Nullable String expectedMd5, Stamp stamp) implements PersistentCommand {
+            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext stamp)
+            implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigVersion version = editor.state().history().version(versionId);
@@ -672,12 +701,13 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.featureLevel();
+            return FeatureLevel.neededBy(stamp);
         }
     }
 
     /** Takes all steps of a {@link Rewind}, if that still has this token, and records a version for each. */
-    record RewindNamespace(String namespace, long toMillis, String token, Stamp stamp) implements PersistentCommand {
+    record RewindNamespace(String namespace, long toMillis, String token, WriteContext stamp)
+            implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             Rewind plan = Rewind.plan(editor.state(), namespace, toMillis, stamp.atMillis(), stamp.rules());
@@ -694,7 +724,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return stamp.featureLevel();
+            return FeatureLevel.neededBy(stamp);
         }
     }
 
@@ -721,7 +751,7 @@ public sealed interface PersistentCommand {
 
         @Override
         public int featureLevel() {
-            return rules.featureLevel();
+            return FeatureLevel.neededBy(rules);
         }
     }
 
@@ -782,7 +812,7 @@ public sealed interface PersistentCommand {
             @Nullable GrayRule rule,
             @Nullable ConfigEdit edit,
             @Nullable String replaces,
-            Stamp stamp)
+            WriteContext stamp)
             implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -814,7 +844,8 @@ public sealed interface PersistentCommand {
      *
      * @param grayMd5 that of the release's text; null for an unconditional write
      */
-    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, Stamp stamp) implements PersistentCommand {
+    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext stamp)
+            implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayRelease release = editor.state().gray().of(key).named(name);
@@ -842,7 +873,7 @@ public sealed interface PersistentCommand {
             String name,
             String grayMd5,
             @Nullable String plainMd5,
-            Stamp stamp) implements PersistentCommand {
+            WriteContext stamp) implements PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigTexts texts = editor.state().texts(key);
@@ -983,7 +1014,7 @@ public sealed interface PersistentCommand {
         }
     }
 
-    /** Creates or replaces the traffic rule of a service, or of {@link Traffic#defaultOf} a namespace. */
+    /** Creates or replaces the traffic rule of a service, or of {@code Traffic.defaultOf} a namespace. */
     record PutTrafficRule(ServiceKey scope, TrafficRule rule) implements PersistentCommand {
 
         @Override

@@ -1,5 +1,6 @@
 package io.registry.server.core.persistent;
 
+import io.registry.server.core.model.config.HistoryRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -54,6 +55,11 @@ public interface PersistentLog extends AutoCloseable {
     /** Returns the {@link FeatureLevel} up to which commands may be proposed now. Thread-safe. */
     int featureLevel();
 
+    /** Returns the latest rules that all members know. */
+    default HistoryRules historyRules() {
+        return featureLevel() >= FeatureLevel.HISTORY_SHARES ? HistoryRules.LEVEL_5 : HistoryRules.LEVEL_3;
+    }
+
     /**
      * Proposes a conditional command. While the cluster is below its level, proposes one that writes without the condition;
      * the caller has checked that in {@link #whenCurrent}, so only a concurrent write can go unnoticed.
@@ -67,7 +73,7 @@ public interface PersistentLog extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
-    /** Returns how large a {@link ConfigHistory} the disks can store, as far as this member knows. Thread-safe. */
+    /** Returns how large a {@code ConfigHistory} the disks can store, as far as this member knows. Thread-safe. */
     default long historyBytesMax() {
         return Long.MAX_VALUE;
     }

@@ -2,8 +2,19 @@ package io.registry.server.core.persistent;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.GrayIndex;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Traffic;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -263,10 +274,5 @@ public record PersistentState(
     public Service service(ServiceKey key) {
         Service service = services.get(key);
         return service == null ? Service.EMPTY : service;
-    }
-
-    /** Copies a map in iteration order. The order of Map.copyOf differs between processes. */
-    static Map<String, String> ordered(Map<String, String> map) {
-        return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(map));
     }
 }

@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.config.ConfigChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,21 +1,32 @@
 package io.registry.server.core.persistent;
 
+import static io.registry.server.core.model.HeapBytes.ENTRY;
+import static io.registry.server.core.model.HeapBytes.OBJECT;
+import static io.registry.server.core.model.HeapBytes.text;
+
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.HeapBytes;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Zone;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap size of persistent state from its strings and typical JVM overhead, for {@link BoundedLog}. */
 public final class StateBytes {
-
-    /** An object with a few fields. */
-    private static final long OBJECT = 64;
-
-    /** A node of a tree or map. */
-    private static final long ENTRY = 64;
-
-    /** A string without its characters. */
-    private static final long TEXT = 48;
 
     private StateBytes() {}
 
@@ -40,12 +51,12 @@ public final class StateBytes {
             bytes += importMark(mark);
         }
         for (Map.Entry<ConfigKey, ConfigEntry> entry : state.configuration().entrySet()) {
-            bytes += config(entry.getKey(), entry.getValue());
+            bytes += ConfigBytes.config(entry.getKey(), entry.getValue());
         }
         return bytes
                 + state.gray()
                         .all()
-                        .mapToLong(each -> grayRelease(each.getKey(), each.getValue()))
+                        .mapToLong(each -> ConfigBytes.grayRelease(each.getKey(), each.getValue()))
                         .sum();
     }
 
@@ -55,66 +66,6 @@ public final class StateBytes {
             bytes += instance(instance);
         }
         return bytes;
-    }
-
-    public static long config(ConfigKey key, ConfigEntry entry) {
-        return ENTRY
-                + 2 * OBJECT
-                + text(key.namespace())
-                + text(key.group())
-                + text(key.dataId())
-                + text(entry.text())
-                + text(entry.md5())
-                + text(entry.type())
-                + text(entry.encryptedDataKey())
-                + text(entry.application())
-                + labels(entry);
-    }
-
-    public static long grayRelease(ConfigKey key, GrayRelease release) {
-        return config(key, release.entry()) + rule(release.rule());
-    }
-
-    /** A rule also holds its parsed form. */
-    private static long rule(@Nullable GrayRule rule) {
-        return rule == null
-                ? 0
-                : 4 * OBJECT
-                        + text(rule.name())
-                        + 2 * text(rule.expression())
-                        + (ENTRY + TEXT)
-                                * rule.expression()
-                                        .chars()
-                                        .filter(c -> c == ',' || c == '=')
-                                        .count();
-    }
-
-    private static long labels(ConfigEntry entry) {
-        long bytes = entry.description().isEmpty() ? 0 : text(entry.description());
-        for (String tag : entry.tags()) {
-            bytes += text(tag);
-        }
-        return bytes;
-    }
-
-    /** Decides which versions every member drops, so it must never change, nor what it calls. */
-    static long version(ConfigVersion version) {
-        return ENTRY
-                + OBJECT
-                + config(version.key(), version.entry())
-                + text(version.user())
-                + text(version.address())
-                + (version.message().isEmpty() ? 0 : text(version.message()))
-                + rule(version.gray());
-    }
-
-    private static long text(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > 0xff) {
-                return TEXT + 2L * text.length();
-            }
-        }
-        return TEXT + text.length();
     }
 
     private static long texts(Map<String, String> map) {
@@ -171,7 +122,7 @@ public final class StateBytes {
         return ENTRY
                 + OBJECT
                 + text(zone.name())
-                + zone.networks().stream().mapToLong(StateBytes::text).sum();
+                + zone.networks().stream().mapToLong(HeapBytes::text).sum();
     }
 
     public static long trafficRule(ServiceKey scope) {

@@ -2,6 +2,29 @@ package io.registry.server.core.persistent;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongBiFunction;
@@ -153,7 +176,7 @@ final class StateEditor {
      * Gives an entry the content of another, and records a version. Does nothing if it has that content. A removal also ends
      * its gray releases.
      */
-    PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, Stamp stamp) {
+    PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, WriteContext stamp) {
         if (content == null) {
             state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, stamp));
         }
@@ -189,7 +212,7 @@ final class StateEditor {
     }
 
     private PersistentChange putConfig(ConfigKey key, @Nullable ConfigEntry entry) {
-        state = state.withConfiguration(set(state.configuration(), key, entry, StateBytes::config));
+        state = state.withConfiguration(set(state.configuration(), key, entry, ConfigBytes::config));
         return setGray(key, state.gray().of(key));
     }
 
@@ -200,7 +223,7 @@ final class StateEditor {
     }
 
     /** Gives a gray release the rule and content of another, and records a version. Does nothing if it has both. */
-    PersistentChange changeGray(ConfigKey key, String name, @Nullable GrayRelease content, Stamp stamp) {
+    PersistentChange changeGray(ConfigKey key, String name, @Nullable GrayRelease content, WriteContext stamp) {
         ConfigTexts texts = state.texts(key);
         GrayRelease before = texts.gray().named(name);
         if (content == null
@@ -250,8 +273,8 @@ final class StateEditor {
                 ? GrayReleases.NONE
                 : releases;
         if (!after.equals(before)) {
-            before.all().forEach(release -> growth -= StateBytes.grayRelease(key, release));
-            after.all().forEach(release -> growth += StateBytes.grayRelease(key, release));
+            before.all().forEach(release -> growth -= ConfigBytes.grayRelease(key, release));
+            after.all().forEach(release -> growth += ConfigBytes.grayRelease(key, release));
             state = state.withGray(state.gray().with(key, after));
         }
         return configChange(key);

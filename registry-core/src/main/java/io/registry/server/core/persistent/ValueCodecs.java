@@ -5,6 +5,30 @@ import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryMarks;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.HealthCheck;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.InstancePatch;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.Selector;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.core.persistent.PersistentCommand.Ended;
 import io.registry.server.schema.PersistentProto;
 import java.util.ArrayList;
@@ -393,7 +417,7 @@ public final class ValueCodecs {
                 edit.hasTags() ? List.copyOf(edit.getTags().getTagsList()) : null);
     }
 
-    static PersistentProto.Stamp toMessage(Stamp stamp) {
+    static PersistentProto.Stamp toMessage(WriteContext stamp) {
         return PersistentProto.Stamp.newBuilder()
                 .setUser(stamp.user())
                 .setAddress(stamp.address())
@@ -406,8 +430,8 @@ public final class ValueCodecs {
                 .build();
     }
 
-    static Stamp fromMessage(PersistentProto.Stamp stamp) {
-        return new Stamp(
+    static WriteContext fromMessage(PersistentProto.Stamp stamp) {
+        return new WriteContext(
                 stamp.getUser(),
                 stamp.getAddress(),
                 stamp.getAtMillis(),

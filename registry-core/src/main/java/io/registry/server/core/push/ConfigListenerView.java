@@ -2,7 +2,7 @@ package io.registry.server.core.push;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.model.config.GrayClient;
 
 /**
  * A client that listens to a configuration entry.

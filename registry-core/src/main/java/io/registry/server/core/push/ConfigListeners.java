@@ -6,7 +6,7 @@ import io.registry.distro.model.ClientId;
 import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.push.PushBatch.Recipient;
 import java.time.Duration;

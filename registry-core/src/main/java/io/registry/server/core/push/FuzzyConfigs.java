@@ -1,8 +1,8 @@
 package io.registry.server.core.push;
 
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.persistent.ConfigChange;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.core.persistent.Traffic;
+import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.service.ReferenceTime;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;

@@ -4,7 +4,7 @@ import io.registry.distro.port.Cancellable;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;

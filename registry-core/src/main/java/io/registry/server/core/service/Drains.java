@@ -2,8 +2,8 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.client.EurekaMark;
-import io.registry.server.core.persistent.Drain;
-import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.Zone;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.TrafficRule;
 import org.pcollections.TreePMap;
 
 /**

@@ -3,7 +3,7 @@ package io.registry.server.core.service;
 import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.server.core.client.InstanceBytes;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.TrafficRule;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;

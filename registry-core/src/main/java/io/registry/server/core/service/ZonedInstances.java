@@ -1,7 +1,7 @@
 package io.registry.server.core.service;
 
 import io.registry.server.core.client.InstanceBytes;
-import io.registry.server.core.persistent.TrafficRule;
+import io.registry.server.core.model.naming.TrafficRule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

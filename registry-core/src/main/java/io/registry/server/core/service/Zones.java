@@ -2,7 +2,7 @@ package io.registry.server.core.service;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.client.EurekaMark;
-import io.registry.server.core.persistent.Zone;
+import io.registry.server.core.model.naming.Zone;
 import io.registry.server.net.ip.NetworkNames;
 import java.util.Collection;
 import java.util.List;

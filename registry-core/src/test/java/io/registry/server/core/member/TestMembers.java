@@ -23,12 +23,7 @@ public final class TestMembers {
     /** The clock stands still, so a member that rejects a kind of command is never sent it again. */
     public static Members over(Membership membership, PeerCalls peers) {
         return new Members(
-                membership,
-                peers,
-                member -> CompletableFuture.completedFuture(false),
-                () -> 0,
-                JSON,
-                Runnable::run);
+                membership, peers, member -> CompletableFuture.completedFuture(false), () -> 0, JSON, Runnable::run);
     }
 
     /** Returns members that must not call another node. */

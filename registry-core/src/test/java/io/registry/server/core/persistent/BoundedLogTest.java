@@ -7,6 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.Selector;
+import io.registry.server.core.model.naming.ServiceMetadata;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,7 +25,7 @@ class BoundedLogTest {
 
     private static final long BYTES_MAX = 100_000;
     private static final ConfigKey KEY = new ConfigKey("", "G", "a");
-    private static final Stamp STAMP = new Stamp("", "", 1, 1, 30, BYTES_MAX, HistoryRules.LEVEL_5);
+    private static final WriteContext STAMP = new WriteContext("", "", 1, 1, 30, BYTES_MAX, HistoryRules.LEVEL_5);
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);

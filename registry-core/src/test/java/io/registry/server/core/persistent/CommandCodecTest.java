@@ -9,6 +9,8 @@ import com.google.protobuf.UnknownFieldSet;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.DecodeException;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.schema.PersistentProto;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

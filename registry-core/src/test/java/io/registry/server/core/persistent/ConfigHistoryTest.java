@@ -2,6 +2,15 @@ package io.registry.server.core.persistent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -244,9 +253,9 @@ class ConfigHistoryTest {
         return Rewind.plan(store.state(), "", atMillis, now, rules);
     }
 
-    private Stamp stamp(long bytesMax) {
+    private WriteContext stamp(long bytesMax) {
         now++;
-        return new Stamp("alice", "127.0.0.1", now, now, 30, bytesMax, rules);
+        return new WriteContext("alice", "127.0.0.1", now, now, 30, bytesMax, rules);
     }
 
     private static ConfigKey key(String dataId) {
@@ -278,8 +287,8 @@ class ConfigHistoryTest {
             }
 
             long bytes() {
-                ConfigEntry entry = edit(kept()).applyTo(null, new Stamp("", "", 0, 0, 0, 0));
-                return StateBytes.version(
+                ConfigEntry entry = edit(kept()).applyTo(null, new WriteContext("", "", 0, 0, 0, 0));
+                return ConfigBytes.version(
                         new ConfigVersion(id, key, ConfigVersion.Change.UPDATED, entry, "", "", at, ""));
             }
         }
@@ -302,7 +311,7 @@ class ConfigHistoryTest {
         void step() {
             clock += 3;
             long bytesMax = seed % 2 == 0 ? PLENTY : 8_000 + random.nextInt(12_000);
-            Stamp stamp = new Stamp(
+            WriteContext stamp = new WriteContext(
                     "",
                     "",
                     clock - random.nextInt(seed % 4 < 2 || rules == HistoryRules.LEVEL_5 ? 1 : 20),
@@ -328,7 +337,7 @@ class ConfigHistoryTest {
             compare();
         }
 
-        private void rollBack(Stamp stamp) {
+        private void rollBack(WriteContext stamp) {
             if (!all.isEmpty()) {
                 Change to = all.get(random.nextInt(all.size()));
                 CommandResult result = real.apply(new PersistentCommand.RollBackConfig(to.key, to.id, null, stamp))
@@ -340,7 +349,7 @@ class ConfigHistoryTest {
             }
         }
 
-        private void rewind(long to, Stamp stamp) {
+        private void rewind(long to, WriteContext stamp) {
             Map<ConfigKey, String> then = new TreeMap<>();
             all.stream()
                     .filter(change -> change.at <= to)
@@ -377,7 +386,7 @@ class ConfigHistoryTest {
             fit(bytesMax, null);
         }
 
-        private void change(ConfigKey key, @Nullable String text, Stamp stamp) {
+        private void change(ConfigKey key, @Nullable String text, WriteContext stamp) {
             String before = texts.get(key);
             if (Objects.equals(before, text)) {
                 return;

@@ -6,6 +6,31 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.Golden;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.naming.ClusterConfig;
+import io.registry.server.core.model.naming.Drain;
+import io.registry.server.core.model.naming.HealthCheck;
+import io.registry.server.core.model.naming.InstanceOverride;
+import io.registry.server.core.model.naming.InstancePatch;
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.model.naming.Selector;
+import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.model.naming.TrafficRule;
+import io.registry.server.core.model.naming.Zone;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +52,7 @@ class PersistentFormatTest {
     private static final Permission PERMISSION = new Permission("reader", "dev:*:*", "r");
     private static final ConfigKey CONFIG = new ConfigKey("dev", "shop", "app.yaml");
 
-    private static final Stamp STAMP = new Stamp("alice", "127.0.1.3", 23, -24, 25, 26_000);
+    private static final WriteContext STAMP = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000);
     private static final PersistentCommand PUBLISH = new PersistentCommand.PublishConfig(
             CONFIG,
             new ConfigEdit("a: c", "md5-2", "yaml", "key", "app", "caller", "größer", List.of("x", "y")),
@@ -151,7 +176,7 @@ class PersistentFormatTest {
 
     @Test
     void theRulesOfLevelFiveKeepTheirBytesAndNeedTheirLevel() throws IOException {
-        Stamp stamp = new Stamp("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
+        WriteContext stamp = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
         for (PersistentCommand command : List.of(
                 new PersistentCommand.DeleteConfig(CONFIG, stamp),
                 new PersistentCommand.TrimHistory(29, 30, HistoryRules.LEVEL_5))) {
@@ -173,7 +198,7 @@ class PersistentFormatTest {
     @Test
     void aMessageKeepsItsBytesAndItsSizeAndNeedsItsLevel() throws IOException {
         var delete = new PersistentCommand.DeleteConfig(
-                CONFIG, new Stamp("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why"));
+                CONFIG, new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why"));
         PersistentStore store = new PersistentStore();
         store.apply(PUBLISH);
         store.apply(delete);
@@ -187,7 +212,7 @@ class PersistentFormatTest {
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
             assertThat(command.featureLevel()).isEqualTo(7);
         }
-        assertThat(StateBytes.version(restore.version())).isEqualTo(1040);
+        assertThat(ConfigBytes.version(restore.version())).isEqualTo(1040);
     }
 
     @Test
@@ -207,8 +232,8 @@ class PersistentFormatTest {
     void aHistoryKeepsItsBytesItsSizeAndItsTokens() throws IOException {
         PersistentStore store = new PersistentStore();
         store.apply(PUBLISH);
-        store.apply(new PersistentCommand.DeleteConfig(CONFIG, new Stamp("bob", "127.0.1.4", 40, 41, 2, 9_000)));
-        store.apply(new PersistentCommand.RollBackConfig(CONFIG, 2, null, new Stamp("", "", 42, 43, 1, 9_000)));
+        store.apply(new PersistentCommand.DeleteConfig(CONFIG, new WriteContext("bob", "127.0.1.4", 40, 41, 2, 9_000)));
+        store.apply(new PersistentCommand.RollBackConfig(CONFIG, 2, null, new WriteContext("", "", 42, 43, 1, 9_000)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StateCodec.write(store.state(), out);
 

@@ -1,5 +1,10 @@
 package io.registry.server.core.persistent;
 
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.naming.HealthCheck;
+import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.testkit.RandomText;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.codec.DecodeException;
+import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.naming.Drain;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.registry.server.auth.Logins;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
 import io.registry.server.http.HttpCall;

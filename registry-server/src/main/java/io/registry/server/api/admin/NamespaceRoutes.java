@@ -5,7 +5,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.NamespaceOperator;
-import io.registry.server.core.persistent.Namespace;
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.http.Access;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;

@@ -3,7 +3,7 @@ package io.registry.server.api.admin;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.member.Problem;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;

@@ -5,7 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.TokenOperator;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.ApiToken;
+import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;

@@ -5,7 +5,7 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.command.NamespaceOperator;
-import io.registry.server.core.persistent.Namespace;
+import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.http.Access;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;

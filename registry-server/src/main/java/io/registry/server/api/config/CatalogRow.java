@@ -1,8 +1,8 @@
 package io.registry.server.api.config;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigVersion;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;

@@ -1,8 +1,8 @@
 package io.registry.server.api.config;
 
 import io.registry.server.core.config.Encryption;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;

@@ -2,8 +2,8 @@ package io.registry.server.api.config;
 
 import io.registry.server.auth.Glob;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
 import io.registry.server.http.Param;

@@ -1,9 +1,9 @@
 package io.registry.server.api.config;
 
 import io.registry.proto.codec.ConfigAnswers;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigTexts;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Param;

@@ -1,11 +1,11 @@
 package io.registry.server.api.config;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigTexts;
-import io.registry.server.core.persistent.GrayRelease;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.http.RecordJson;
 import java.util.LinkedHashMap;
 import java.util.Map;

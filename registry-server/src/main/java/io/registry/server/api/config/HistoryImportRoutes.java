@@ -2,8 +2,8 @@ package io.registry.server.api.config;
 
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
 import io.registry.server.http.HttpCall;

@@ -1,6 +1,6 @@
 package io.registry.server.api.config;
 
-import io.registry.server.core.persistent.GrayClient;
+import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Input;
 import io.registry.server.http.Param;

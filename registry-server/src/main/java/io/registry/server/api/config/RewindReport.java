@@ -1,8 +1,8 @@
 package io.registry.server.api.config;
 
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.ConfigVersion;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;

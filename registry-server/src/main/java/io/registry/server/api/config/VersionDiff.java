@@ -3,9 +3,9 @@ package io.registry.server.api.config;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.registry.server.core.config.Encryption;
-import io.registry.server.core.persistent.ConfigEntry;
-import io.registry.server.core.persistent.ConfigVersion;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRule;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.core.persistent.ServiceMetadata;
+import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
-import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;

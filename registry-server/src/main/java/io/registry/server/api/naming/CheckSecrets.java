@@ -6,7 +6,7 @@ import io.registry.server.auth.Attempt;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
-import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.AccessGuard;
 import io.registry.server.http.HttpCall;

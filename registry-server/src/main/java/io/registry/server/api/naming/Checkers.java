@@ -4,7 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.core.persistent.HealthCheck;
+import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.http.Access;
 import io.registry.server.http.JsonText;
 import io.registry.server.http.Param;

@@ -3,7 +3,7 @@ package io.registry.server.api.naming;
 import io.registry.server.core.command.DrainOperator;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.event.RegistryEvent;
-import io.registry.server.core.persistent.Drain;
+import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
 import io.registry.server.http.Access;

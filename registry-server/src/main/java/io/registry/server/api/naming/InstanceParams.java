@@ -2,7 +2,7 @@ package io.registry.server.api.naming;
 
 import io.registry.api.model.Instance;
 import io.registry.server.core.command.InstanceRef;
-import io.registry.server.core.persistent.InstancePatch;
+import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.http.MetadataText;
 import io.registry.server.http.Param;

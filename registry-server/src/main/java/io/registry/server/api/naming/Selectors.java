@@ -2,7 +2,7 @@ package io.registry.server.api.naming;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.persistent.Selector;
+import io.registry.server.core.model.naming.Selector;
 import io.registry.server.http.JsonText;
 import io.registry.server.http.Param;
 import java.util.LinkedHashSet;

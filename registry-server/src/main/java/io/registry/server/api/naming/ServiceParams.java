@@ -2,7 +2,7 @@ package io.registry.server.api.naming;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.Glob;
-import io.registry.server.core.persistent.ClusterConfig;
+import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;

@@ -4,7 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.InstanceRef;
-import io.registry.server.core.persistent.InstancePatch;
+import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;

@@ -4,7 +4,7 @@ import io.registry.api.text.SavedText;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.registry.server.cli.config;
 
 import io.registry.server.core.config.GrayRules;
-import io.registry.server.core.persistent.ConfigKey;
-import io.registry.server.core.persistent.GrayRule;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.remote.Json;
 import java.util.List;
 import java.util.stream.Stream;

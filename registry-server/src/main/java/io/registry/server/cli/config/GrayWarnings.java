@@ -2,7 +2,7 @@ package io.registry.server.cli.config;
 
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.RemoteException;
 import java.util.List;
 import java.util.Map;

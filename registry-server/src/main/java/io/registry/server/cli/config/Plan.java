@@ -4,7 +4,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

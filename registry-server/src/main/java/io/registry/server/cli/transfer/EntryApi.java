@@ -1,8 +1,8 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.persistent.ConfigEdit;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.EntryLists;

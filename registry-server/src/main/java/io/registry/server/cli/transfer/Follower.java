@@ -2,7 +2,7 @@ package io.registry.server.cli.transfer;
 
 import io.registry.server.cli.transfer.EntryApi.Entry;
 import io.registry.server.cli.transfer.EntryApi.Listed;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayDeque;

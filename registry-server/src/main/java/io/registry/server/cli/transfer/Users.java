@@ -4,7 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Glob;
 import io.registry.server.cli.shell.Workers;
-import io.registry.server.core.persistent.Account;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;

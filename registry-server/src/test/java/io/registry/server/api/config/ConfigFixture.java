@@ -12,7 +12,7 @@ import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.event.EventBus;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.persistent.ConfigKey;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.server.core.persistent.Permission;
+import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;

@@ -1,0 +1,50 @@
+package io.registry.server.core.model.config;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a publication sets. A null component keeps what is stored.
+ *
+ * @param defaultApplication that of a new entry if {@code application} is null
+ */
+public record ConfigEdit(
+        String text,
+        String md5,
+        @Nullable String type,
+        String encryptedDataKey,
+        @Nullable String application,
+        String defaultApplication,
+        @Nullable String description,
+        @Nullable List<String> tags) {
+
+    /** The type of a new entry that names none. */
+    public static final String PLAIN_TEXT = "text";
+
+    /** Returns the type that the entry has after this edit. */
+    public String typeAfter(@Nullable ConfigEntry before) {
+        return type != null ? type : before == null ? PLAIN_TEXT : before.type();
+    }
+
+    /** Returns the edited content, with the times and ids of a new entry. */
+    public ConfigEntry applyTo(@Nullable ConfigEntry before, WriteContext stamp) {
+        return new ConfigEntry(
+                text,
+                md5,
+                typeAfter(before),
+                encryptedDataKey,
+                application != null ? application : before == null ? defaultApplication : before.application(),
+                stamp.atMillis(),
+                stamp.atMillis(),
+                stamp.writeId(),
+                description != null ? description : before == null ? "" : before.description(),
+                tags != null ? tags : before == null ? List.of() : before.tags(),
+                ConfigEntry.idOf(stamp.writeId()));
+    }
+
+    /** The text may hold secrets. */
+    @Override
+    public String toString() {
+        return "ConfigEdit[" + md5 + ", ***]";
+    }
+}

@@ -1,0 +1,255 @@
+package io.registry.server.core.model.config;
+
+import io.registry.server.core.model.config.EntryVersions.Rank;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+
+/**
+ * The earlier versions of all configuration entries, as an immutable value. Adding or dropping a version takes
+ * logarithmic time. An entry always loses its oldest version first, so those that it keeps have no gap.
+ *
+ * <p>Which versions are dropped, and so their {@linkplain ConfigBytes#version size}, is part of what a stored command
+ * means. Other rules need new {@link HistoryRules}.
+ */
+public final class ConfigHistory {
+
+    /** One command drops at most so many versions for their age, so that it does not hold up others. */
+    private static final int EXPIRED_MAX = 10_000;
+
+    /** When the one pool of {@link HistoryRules#LEVEL_3} is full, no entry keeps more than this part of it. */
+    private static final int PARTS_MIN = 4;
+
+    public static final ConfigHistory EMPTY = new ConfigHistory(
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePSet.empty(),
+            TreePSet.empty(),
+            HistoryShares.NONE,
+            0,
+            HistoryMarks.NONE);
+
+    private final TreePMap<ConfigKey, EntryVersions> trails;
+    private final TreePMap<Long, ConfigVersion> byId;
+
+    /** The entries that can lose a version for its age, the oldest first. */
+    private final TreePSet<Rank> byAge;
+
+    /** The entries with several versions, the largest first. */
+    private final TreePSet<Rank> bySize;
+
+    private final HistoryShares shares;
+    private final long bytes;
+    private final HistoryMarks marks;
+
+    private ConfigHistory(
+            TreePMap<ConfigKey, EntryVersions> trails,
+            TreePMap<Long, ConfigVersion> byId,
+            TreePSet<Rank> byAge,
+            TreePSet<Rank> bySize,
+            HistoryShares shares,
+            long bytes,
+            HistoryMarks marks) {
+        this.trails = trails;
+        this.byId = byId;
+        this.byAge = byAge;
+        this.bySize = bySize;
+        this.shares = shares;
+        this.bytes = bytes;
+        this.marks = marks;
+    }
+
+    /** Returns the number of versions. */
+    public int size() {
+        return byId.size();
+    }
+
+    /** Returns the estimated heap size of the versions, as if none shared its text. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns the highest id that a version has had. */
+    public long lastId() {
+        return marks.lastId();
+    }
+
+    public @Nullable ConfigVersion version(long id) {
+        return byId.get(id);
+    }
+
+    /** Returns the versions of an entry and of its gray releases, the newest first. */
+    public List<ConfigVersion> versions(ConfigKey key) {
+        return List.copyOf(trail(key).versions().descendingMap().values());
+    }
+
+    /** Returns the latest version of the plain text. */
+    public @Nullable ConfigVersion newest(ConfigKey key) {
+        for (ConfigVersion each : trail(key).versions().descendingMap().values()) {
+            if (each.gray() == null) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the entries of a namespace that have versions, in order. */
+    public Set<ConfigKey> keys(String namespace) {
+        return ConfigKey.within(namespace, trails).keySet();
+    }
+
+    public Set<ConfigKey> keys() {
+        return trails.keySet();
+    }
+
+    public HistoryMarks marks() {
+        return marks;
+    }
+
+    /** Returns the versions without what only their own cluster can vouch for: that none is missing. */
+    public ConfigHistory portable() {
+        return with(byId.isEmpty() ? HistoryMarks.NONE : HistoryMarks.NONE.using(byId.lastKey()));
+    }
+
+    /** Returns whether {@link #trimmed} would drop a version. */
+    public boolean exceeds(long beforeMillis, long bytesMax) {
+        return hasExpired(beforeMillis) || bytes > bytesMax;
+    }
+
+    private boolean hasExpired(long beforeMillis) {
+        return !byAge.isEmpty() && byAge.first().value() < beforeMillis;
+    }
+
+    /**
+     * Adds the version of a change, and drops what exceeds the stamp's bounds.
+     *
+     * @param entries the number of entries that exist
+     */
+    public ConfigHistory recorded(
+            ConfigKey key,
+            ConfigVersion.Change change,
+            ConfigEntry entry,
+            @Nullable GrayRule gray,
+            long atMillis,
+            WriteContext stamp,
+            int entries) {
+        ConfigHistory history = plus(new ConfigVersion(
+                marks.lastId() + 1,
+                key,
+                change,
+                entry,
+                stamp.user(),
+                stamp.address(),
+                atMillis,
+                stamp.message(),
+                gray));
+        history = history.with(history.marks.recording(atMillis));
+        for (EntryVersions own = history.trail(key); history.mustShorten(own, stamp); own = history.trail(key)) {
+            history = history.minus(own.oldest().id());
+        }
+        return history.within(stamp.bytesMax(), stamp.rules(), entries, key);
+    }
+
+    private boolean mustShorten(EntryVersions own, WriteContext stamp) {
+        return !own.isEmpty()
+                && (own.versions().size() > stamp.versionsMax()
+                        || stamp.rules() == HistoryRules.LEVEL_3
+                                && bytes > stamp.bytesMax()
+                                && own.bytes() > stamp.bytesMax() / PARTS_MIN);
+    }
+
+    /** Drops versions from before a time, except the last few of each entry, and then what exceeds a size. */
+    public ConfigHistory trimmed(long beforeMillis, long bytesMax, HistoryRules rules, int entries) {
+        ConfigHistory history = this;
+        for (int i = 0; i < EXPIRED_MAX && history.hasExpired(beforeMillis); i++) {
+            history = history.minus(history.byAge.first().versionId());
+        }
+        return history.within(bytesMax, rules, entries, null);
+    }
+
+    /** Drops all versions of an entry. */
+    public ConfigHistory without(ConfigKey key) {
+        ConfigHistory history = this;
+        for (long id : trail(key).versions().keySet()) {
+            history = history.minus(id);
+        }
+        return history;
+    }
+
+    private ConfigHistory within(long bytesMax, HistoryRules rules, int entries, @Nullable ConfigKey changed) {
+        ConfigHistory history = this;
+        while (history.bytes > bytesMax && history.size() > 0) {
+            history = history.minus(
+                    switch (rules) {
+                        case LEVEL_3 -> history.nextToDropFromPool(bytesMax / Math.max(PARTS_MIN, entries));
+                        case LEVEL_5 ->
+                            history.shares.nextToDrop(changed == null ? EntryVersions.NONE : history.trail(changed));
+                    });
+        }
+        return history;
+    }
+
+    /** Entries with more than an equal part give way first, down to their newest version; then the oldest of all. */
+    private long nextToDropFromPool(long part) {
+        return !bySize.isEmpty() && -bySize.first().value() > part
+                ? bySize.first().versionId()
+                : byId.firstKey();
+    }
+
+    /** Adds a version with an unused id, whatever the bounds. */
+    public ConfigHistory plus(ConfigVersion version) {
+        EntryVersions before = trail(version.key());
+        EntryVersions after = before.plus(version);
+        return with(version.key(), before, after, byId.plus(version.id(), version), marks.using(version.id()));
+    }
+
+    private ConfigHistory minus(long id) {
+        ConfigVersion version = Objects.requireNonNull(byId.get(id));
+        EntryVersions before = trail(version.key());
+        EntryVersions after = before.minus(version);
+        return with(version.key(), before, after, byId.minus(id), marks.forgetting(version));
+    }
+
+    public ConfigHistory with(HistoryMarks newMarks) {
+        return new ConfigHistory(trails, byId, byAge, bySize, shares, bytes, newMarks);
+    }
+
+    private ConfigHistory with(
+            ConfigKey key,
+            EntryVersions before,
+            EntryVersions after,
+            TreePMap<Long, ConfigVersion> newById,
+            HistoryMarks newMarks) {
+        return new ConfigHistory(
+                after.isEmpty() ? trails.minus(key) : trails.plus(key, after),
+                newById,
+                Rank.moved(byAge, before.byAge(), after.byAge()),
+                Rank.moved(bySize, before.bySize(), after.bySize()),
+                shares.replacing(before, after),
+                bytes + after.bytes() - before.bytes(),
+                newMarks);
+    }
+
+    private EntryVersions trail(ConfigKey key) {
+        return trails.getOrDefault(key, EntryVersions.NONE);
+    }
+
+    /** All else follows from the versions and the marks. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ConfigHistory history && byId.equals(history.byId) && marks.equals(history.marks);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(byId, marks);
+    }
+
+    @Override
+    public String toString() {
+        return "ConfigHistory[" + byId.values() + ", " + marks + "]";
+    }
+}

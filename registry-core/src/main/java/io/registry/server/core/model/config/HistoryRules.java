@@ -1,0 +1,17 @@
+package io.registry.server.core.model.config;
+
+/**
+ * The rules by which a command dates and drops versions. They travel in the command, so that members of different
+ * releases, and a replay of the log, come to the same history.
+ */
+public enum HistoryRules {
+
+    /** All namespaces draw on one pool, and a version is never dated before the one that it follows. */
+    LEVEL_3,
+
+    /**
+     * Each namespace has its {@linkplain HistoryShares shares}. A version keeps the time of its stamp, so that a
+     * {@code Rewind} can tell a clock that was ahead.
+     */
+    LEVEL_5
+}

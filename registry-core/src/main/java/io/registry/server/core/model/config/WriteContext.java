@@ -1,0 +1,43 @@
+package io.registry.server.core.model.config;
+
+/**
+ * Who changes configuration entries and when, and the bounds of the history after that. It travels in the command, so
+ * members with different clocks, settings and heaps keep the same versions.
+ *
+ * @param user empty if the caller is anonymous
+ * @param writeId unique in the cluster
+ * @param versionsMax for each entry
+ * @param bytesMax for the versions of all entries
+ * @param message the reason that the caller gave; may be empty
+ */
+public record WriteContext(
+        String user,
+        String address,
+        long atMillis,
+        long writeId,
+        int versionsMax,
+        long bytesMax,
+        HistoryRules rules,
+        String message) {
+
+    /** A stamp without a message. */
+    public WriteContext(
+            String user,
+            String address,
+            long atMillis,
+            long writeId,
+            int versionsMax,
+            long bytesMax,
+            HistoryRules rules) {
+        this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, "");
+    }
+
+    /** A stamp as members below {@code FeatureLevel.HISTORY_SHARES} make it. */
+    public WriteContext(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
+        this(user, address, atMillis, writeId, versionsMax, bytesMax, HistoryRules.LEVEL_3);
+    }
+
+    public WriteContext at(long otherMillis) {
+        return new WriteContext(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message);
+    }
+}

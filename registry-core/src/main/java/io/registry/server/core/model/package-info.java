@@ -1,0 +1,5 @@
+/** The immutable values that Raft replicates, by subject. They know neither the state, its commands nor the log. */
+@NullMarked
+package io.registry.server.core.model;
+
+import org.jspecify.annotations.NullMarked;

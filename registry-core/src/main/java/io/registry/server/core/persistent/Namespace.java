@@ -1,4 +1,0 @@
-package io.registry.server.core.persistent;
-
-/** A namespace created by an operator; {@code name} is its display name. */
-public record Namespace(String id, String name, String description) {}
