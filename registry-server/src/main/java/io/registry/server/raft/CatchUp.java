@@ -4,6 +4,8 @@ import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.storage.LogMark;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.raft.disk.LogSizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,7 +162,7 @@ final class FollowerAppender extends LogAppenderBase {
                 break;
             }
             bytes += entry.getSerializedSize();
-            if (bytes > RaftSettings.CHUNK_BYTES_MAX && !entries.isEmpty()) {
+            if (bytes > LogSizes.CHUNK_BYTES_MAX && !entries.isEmpty()) {
                 break;
             }
             entries.add(entry);
@@ -185,7 +186,7 @@ final class FollowerAppender extends LogAppenderBase {
         if (!entries.isEmpty()) {
             batchEnd = last + 1;
         }
-        AppendEntriesReplyProto reply = request.getSerializedSize() > RaftSettings.CHUNK_BYTES_MAX
+        AppendEntriesReplyProto reply = request.getSerializedSize() > LogSizes.CHUNK_BYTES_MAX
                         && getServerRpc() instanceof GroupTransport transport
                 ? beatDuring(transport.appendBeside(request), request)
                 : getServerRpc().appendEntries(request);

@@ -6,7 +6,11 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.raft.disk.LogSizes;
+import io.registry.server.raft.disk.SnapshotFiles;
+import io.registry.server.raft.disk.UnusableLogException;
+import io.registry.server.raft.disk.VoteFile;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +70,7 @@ public final class ForcedCluster {
      */
     public static ForcedCluster read(Path directory, NodeId id) throws IOException {
         MembersFile file = new MembersFile(directory);
-        Known known = file.read();
+        KnownMembers known = file.read();
         // An interrupted run may have stored the new list but not the new id.
         boolean interrupted = known.index() >= INDEX_GAP && known.members().size() == 1 && !known.left();
         ClusterMember self = known.members().stream()
@@ -108,7 +112,7 @@ public final class ForcedCluster {
                 LogSegment.readSegmentFile(
                         segment.getPath().toFile(),
                         segment.getStartEnd(),
-                        SizeInBytes.valueOf(RaftSettings.ENTRY_BYTES_MAX),
+                        SizeInBytes.valueOf(LogSizes.ENTRY_BYTES_MAX),
                         CorruptionPolicy.EXCEPTION,
                         null,
                         this::apply);
@@ -182,6 +186,6 @@ public final class ForcedCluster {
                         .addPeers(RaftMember.peer(only).getRaftPeerProto()))
                 .build();
         AtomicFile.write(root.resolve("current").resolve("raft-meta.conf"), configuration.toByteArray());
-        membersFile.write(new Known(at.getIndex(), List.of(only), false, clusterId));
+        membersFile.write(new KnownMembers(at.getIndex(), List.of(only), false, clusterId));
     }
 }

@@ -4,10 +4,14 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.MemberAddress;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.raft.RaftPortMessages.Hello;
-import io.registry.server.raft.RaftPortMessages.Outcome;
-import io.registry.server.raft.RaftPortMessages.Status;
+import io.registry.server.raft.port.ForeignNodes;
+import io.registry.server.raft.port.KnownMembers;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortMessages.Hello;
+import io.registry.server.raft.port.RaftPortMessages.Outcome;
+import io.registry.server.raft.port.RaftPortMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -46,7 +50,7 @@ final class Group implements Closeable {
 
     private static final Pattern LATER_POD = Pattern.compile("[^.]+-[1-9]\\d*\\..*");
 
-    final Strangers strangers;
+    final ForeignNodes strangers;
     final RaftPortClients clients;
 
     private final ClusterMember self;
@@ -63,7 +67,7 @@ final class Group implements Closeable {
         this.cluster = config.cluster();
         this.group = group;
         this.membership = membership;
-        this.strangers = new Strangers(self, membership::known, nanos);
+        this.strangers = new ForeignNodes(self, membership::known, nanos);
         this.clients = new RaftPortClients(group.secret(), group.tls(), strangers);
     }
 
@@ -138,7 +142,7 @@ final class Group implements Closeable {
             }
         }
         if (!members.isEmpty()) {
-            Known found = mostCommon(members);
+            KnownMembers found = mostCommon(members);
             membership.learn(found.index(), found.members());
             return Optional.of(membership.members());
         }
@@ -171,10 +175,10 @@ final class Group implements Closeable {
      * Returns the list that has most of the answering members: one of them may be left over from an earlier cluster. Of
      * equals the shortest wins, because it is nearest to a majority, like that of a forced cluster.
      */
-    private static Known mostCommon(List<Hello> members) {
+    private static KnownMembers mostCommon(List<Hello> members) {
         return Collections.max(
                 members.stream().map(Hello::known).toList(),
-                Comparator.comparingLong((Known list) -> members.stream()
+                Comparator.comparingLong((KnownMembers list) -> members.stream()
                                 .filter(member -> list.has(member.self().id()))
                                 .count())
                         .thenComparingInt(list -> -list.members().size()));

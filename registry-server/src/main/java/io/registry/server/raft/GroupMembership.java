@@ -4,8 +4,8 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.Membership;
+import io.registry.server.raft.port.KnownMembers;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,33 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupMembership implements Membership {
 
-    /**
-     * A member list.
-     *
-     * @param index the Raft log index that committed it; 0 for the initial list
-     * @param left whether this node has been removed
-     * @param clusterId see {@link Membership#clusterId}
-     */
-    record Known(long index, List<ClusterMember> members, boolean left, String clusterId) {
-
-        static final Known NOTHING = new Known(-1, List.of(), false);
-
-        /** A list whose cluster has no known id. */
-        Known(long index, List<ClusterMember> members, boolean left) {
-            this(index, members, left, "");
-        }
-
-        Known {
-            members = members.stream()
-                    .sorted(Comparator.comparing(ClusterMember::id))
-                    .toList();
-        }
-
-        boolean has(NodeId id) {
-            return members.stream().anyMatch(member -> member.id().equals(id));
-        }
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
 
     private final NodeId self;
@@ -59,7 +32,7 @@ final class GroupMembership implements Membership {
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile Known known;
+    private volatile KnownMembers known;
     private volatile @Nullable NodeId leader;
 
     GroupMembership(RaftConfig config, RegistryLoop loop) throws IOException {
@@ -67,10 +40,10 @@ final class GroupMembership implements Membership {
         this.loop = loop;
         boolean standalone = config.group() == null;
         this.file = standalone ? null : new MembersFile(config.directory());
-        this.known = file == null ? new Known(0, List.of(config.self()), false) : file.read();
+        this.known = file == null ? new KnownMembers(0, List.of(config.self()), false) : file.read();
     }
 
-    Known known() {
+    KnownMembers known() {
         return known;
     }
 
@@ -85,10 +58,10 @@ final class GroupMembership implements Membership {
             if (file == null || index <= known.index()) {
                 return;
             }
-            Known before = known;
-            Known updated = new Known(index, members, false, before.clusterId());
+            KnownMembers before = known;
+            KnownMembers updated = new KnownMembers(index, members, false, before.clusterId());
             if (!updated.has(self) && (before.left() || before.has(self))) {
-                updated = new Known(index, members, true, before.clusterId());
+                updated = new KnownMembers(index, members, true, before.clusterId());
             }
             known = updated;
             List<ClusterMember> all = updated.members();
@@ -119,7 +92,7 @@ final class GroupMembership implements Membership {
         lock.lock();
         try {
             if (file != null && known.clusterId().isEmpty()) {
-                Known identified = new Known(known.index(), known.members(), known.left(), clusterId);
+                KnownMembers identified = new KnownMembers(known.index(), known.members(), known.left(), clusterId);
                 file.write(identified);
                 known = identified;
                 LOG.info("the cluster has an id: id={}", clusterId);
@@ -136,7 +109,7 @@ final class GroupMembership implements Membership {
             if (file != null) {
                 file.delete();
             }
-            known = Known.NOTHING;
+            known = KnownMembers.NOTHING;
             leader = null;
             listeners.forEach(listener -> loop.post(() -> listener.membersChanged(List.of())));
         } finally {

@@ -3,6 +3,9 @@ package io.registry.server.raft;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.raft.disk.DiskSpaceCheck;
+import io.registry.server.raft.disk.UnusableLogException;
+import io.registry.server.raft.port.RaftPortServer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,7 +33,7 @@ record GroupParts(
             RaftConfig config,
             GroupMembership membership,
             L log,
-            Admission admission,
+            DiskSpaceCheck admission,
             RegistryLoop loop,
             LongSupplier nanos,
             ExecutorService threads)

@@ -4,8 +4,12 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.raft.RaftPortMessages.Hello;
-import io.registry.server.raft.RaftPortMessages.Outcome;
+import io.registry.server.raft.disk.DiskSpaceCheck;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortMessages.Hello;
+import io.registry.server.raft.port.RaftPortMessages.Outcome;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -42,7 +46,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     private final Group group;
     private final GroupMembership membership;
     private final GroupChanges changes;
-    private final Admission admission;
+    private final DiskSpaceCheck admission;
     private final Supplier<@Nullable RaftMember> member;
 
     /** A new transfer discards the files of the one before, which must not be in the middle of a chunk. */
@@ -54,7 +58,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
             Group group,
             GroupMembership membership,
             GroupChanges changes,
-            Admission admission,
+            DiskSpaceCheck admission,
             Supplier<@Nullable RaftMember> member) {
         this.self = self;
         this.group = group;

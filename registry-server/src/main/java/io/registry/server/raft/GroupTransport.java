@@ -1,6 +1,9 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.raft.disk.VoteFile;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;

@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.raft.disk.DiskBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,8 @@ package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.raft.RaftPortMessages.Outcome;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortMessages.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Joining {
 
-    enum State {
+    public enum State {
         /** The node has not joined or found the leader yet. */
         BEHIND,
         /** The node is a regular member. */

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.storage.LogMark;
 import java.io.IOException;
 import java.nio.file.Files;

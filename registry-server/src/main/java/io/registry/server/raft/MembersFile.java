@@ -3,7 +3,8 @@ package io.registry.server.raft;
 import io.registry.api.text.SavedText;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.raft.disk.UnusableLogException;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -34,9 +35,9 @@ final class MembersFile {
     }
 
     /** Returns no members if this node has no group. */
-    Known read() throws IOException {
+    KnownMembers read() throws IOException {
         if (!Files.exists(file)) {
-            return Known.NOTHING;
+            return KnownMembers.NOTHING;
         }
         Properties properties = new Properties();
         properties.load(new StringReader(SavedText.read(file)));
@@ -47,7 +48,7 @@ final class MembersFile {
                         .toList();
         String index = properties.getProperty(INDEX, "0");
         try {
-            return new Known(
+            return new KnownMembers(
                     Long.parseLong(index),
                     members,
                     Boolean.parseBoolean(properties.getProperty(LEFT)),
@@ -64,7 +65,7 @@ final class MembersFile {
     }
 
     /** Returns after the file is synced to disk. */
-    void write(Known known) throws IOException {
+    void write(KnownMembers known) throws IOException {
         StringBuilder text = new StringBuilder("# Which group this node belongs to. Written by the node.\n")
                 .append(INDEX)
                 .append('=')

@@ -15,6 +15,12 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.raft.disk.DiskBudget;
+import io.registry.server.raft.disk.DiskSpaceCheck;
+import io.registry.server.raft.disk.LogSizes;
+import io.registry.server.raft.disk.UnusableLogException;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.Refusal;
 import io.registry.server.storage.LogMark;
 import io.registry.server.storage.PrivateFiles;
 import java.io.IOException;
@@ -70,7 +76,7 @@ public final class RaftLog implements PersistentLog {
     private final Executor steps;
     private final Consumer<String> unusable;
     private final DiskBudget disk;
-    private final Admission admission;
+    private final DiskSpaceCheck admission;
     private final HistoryRoom historyRoom;
     private final LargeProposals large;
     private final LogContinuity continuity;
@@ -133,7 +139,7 @@ public final class RaftLog implements PersistentLog {
         this.steps = steps;
         this.unusable = unusable;
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
-        this.admission = new Admission(disk, store);
+        this.admission = new DiskSpaceCheck(disk, store);
         this.createdNanos = nanos.getAsLong();
         this.leaderlessSinceNanos = createdNanos;
         this.continuity = new LogContinuity(config, mark, nanos);
@@ -326,7 +332,7 @@ public final class RaftLog implements PersistentLog {
     /** Returns whether waiting any longer would not bring a later state. */
     private boolean cannotCatchUp() {
         if (group == null) {
-            return current == null || !disk.fits(RaftSettings.CHUNK_BYTES_MAX);
+            return current == null || !disk.fits(LogSizes.CHUNK_BYTES_MAX);
         }
         long now = nanos.getAsLong();
         if (!membership.includesSelf() || group.catchUp().seesLeader()) {
@@ -487,7 +493,7 @@ public final class RaftLog implements PersistentLog {
                 previous.close();
             }
             // Below the reserve too: only an open log can be compacted.
-            if (!disk.fits(RaftSettings.CHUNK_BYTES_MAX)) {
+            if (!disk.fits(LogSizes.CHUNK_BYTES_MAX)) {
                 reopenLater(null);
                 return;
             }
@@ -504,14 +510,14 @@ public final class RaftLog implements PersistentLog {
     @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
         byte[] entry = CommandCodec.encode(command);
-        int bytesMax = RaftSettings.ENTRY_BYTES_MAX - RaftSettings.HEADER_BYTES;
+        int bytesMax = LogSizes.ENTRY_BYTES_MAX - LogSizes.HEADER_BYTES;
         if (entry.length > bytesMax) {
             throw new RegistryException(
                     ErrorCode.OVER_LIMIT,
                     "bytes of one change: " + entry.length + " (expected: at most " + bytesMax + ")");
         }
         // Older members can neither receive nor read a larger entry.
-        int level = entry.length > RaftSettings.CHUNK_BYTES_MAX - RaftSettings.HEADER_BYTES
+        int level = entry.length > LogSizes.CHUNK_BYTES_MAX - LogSizes.HEADER_BYTES
                 ? Math.max(FeatureLevel.HISTORY, command.featureLevel())
                 : command.featureLevel();
         if (membership.left()) {

@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.raft.disk.LogSizes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -11,18 +11,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Configures Ratis with small segments, synchronous flushes and short timeouts. */
 final class RaftSettings {
-
-    /** Limits a batch of entries and a snapshot chunk, and an entry while a member is below {@link FeatureLevel#HISTORY}. */
-    static final int CHUNK_BYTES_MAX = 1 << 20;
-
-    /** Holds the longest configuration text. It is no setting, because every member must accept every entry. */
-    static final int ENTRY_BYTES_MAX = (10 << 20) + (64 << 10);
-
-    /** Room for the entry header of Ratis. */
-    static final int HEADER_BYTES = 1 << 10;
-
-    /** A segment is deleted once a snapshot covers it. */
-    static final int SEGMENT_BYTES_MAX = 8 << 20;
 
     /** A follower starts no election before the leader has been silent this long. */
     static final int ELECTION_MILLIS_MIN = 1_000;
@@ -45,12 +33,14 @@ final class RaftSettings {
     }
 
     private static void log(RaftProperties properties) {
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES_MAX));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(LogSizes.SEGMENT_BYTES_MAX));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("64KB"));
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(CHUNK_BYTES_MAX));
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+                properties, SizeInBytes.valueOf(LogSizes.CHUNK_BYTES_MAX));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(LogSizes.ENTRY_BYTES_MAX));
         // An entry with its length and its checksum has to fit.
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX + (64 << 10)));
+        RaftServerConfigKeys.Log.setWriteBufferSize(
+                properties, SizeInBytes.valueOf(LogSizes.ENTRY_BYTES_MAX + (64 << 10)));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         // LogFiles has already truncated a torn tail, so remaining corruption must not be skipped.

@@ -2,7 +2,7 @@ package io.registry.server.raft;
 
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.storage.AtomicFile;
 import io.registry.server.storage.LogMark;
 import io.registry.server.storage.NodeIdentity;
@@ -39,7 +39,7 @@ public final class RemovedMember {
     public static void reset(Path dataDir, Function<NodeId, ClusterMember> self) throws IOException {
         Path log = dataDir.resolve(RAFT);
         MembersFile members = new MembersFile(log);
-        Known known = members.read();
+        KnownMembers known = members.read();
         if (!known.left()) {
             return;
         }
@@ -56,7 +56,7 @@ public final class RemovedMember {
                 List<ClusterMember> before = new ArrayList<>(known.members());
                 before.add(self.apply(identity.id()));
                 new MembersFile(aside.resolve(RAFT))
-                        .write(new Known(known.index() - 1, before, false, known.clusterId()));
+                        .write(new KnownMembers(known.index() - 1, before, false, known.clusterId()));
                 Files.move(log, aside.resolve(RAFT));
                 AtomicFile.syncDirectory(aside);
             }

@@ -6,7 +6,7 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.raft.RaftPortMessages.Status;
+import io.registry.server.raft.port.RaftPortMessages.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

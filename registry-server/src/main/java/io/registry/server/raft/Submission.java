@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.raft.port.Refusal;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;

@@ -96,7 +96,7 @@ class ArchitectureTest {
             SERVER + "core.persistent.CommandCodec",
             SERVER + "core.persistent.StateCodec",
             SERVER + "core.persistent.ValueCodecs",
-            SERVER + "raft.RaftPortMessages");
+            SERVER + "raft.port.RaftPortMessages");
 
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;

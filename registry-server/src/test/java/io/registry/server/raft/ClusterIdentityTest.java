@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.Staleness;
 import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.storage.NodeIdentity;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class ClusterIdentityTest {
             Path oldDisk = Files.move(host.data, directory.resolve("old"));
             // Its list of members must seem newer than that of the next cluster.
             MembersFile file = new MembersFile(oldDisk.resolve("raft"));
-            file.write(new GroupMembership.Known(1_000, file.read().members(), false, identified ? earlierId : ""));
+            file.write(new KnownMembers(1_000, file.read().members(), false, identified ? earlierId : ""));
             for (Node node : nodes) {
                 node.wipe();
             }

@@ -13,7 +13,10 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.raft.GroupFixture.Node;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.raft.port.KnownMembers;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +70,7 @@ class ClusterLevelTest {
             old.wipe();
             assertThatThrownBy(() -> finalizeUpgrade(leader))
                     .hasMessageContaining("member " + old.member.http() + " does not answer");
-            try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, KnownMembers.NOTHING)) {
                 port.open(old.listen());
                 assertThatThrownBy(() -> finalizeUpgrade(leader))
                         .hasMessageContaining("member " + old.member.http() + " supports feature level 1,");
@@ -104,7 +107,7 @@ class ClusterLevelTest {
             List<Node> nodes = group.start();
             Node old = nodes.get(2);
             old.stop();
-            try (RaftPortServer port = olderServer(old, Known.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, KnownMembers.NOTHING)) {
                 port.open(old.listen());
                 nodes.get(1).stop();
                 nodes.get(1).launch();
@@ -121,7 +124,7 @@ class ClusterLevelTest {
         try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             Node only = group.start().get(0);
             Node old = group.add();
-            try (RaftPortServer port = olderServer(old, new Known(0, List.of(only.member), false))) {
+            try (RaftPortServer port = olderServer(old, new KnownMembers(0, List.of(only.member), false))) {
                 port.open(old.listen());
 
                 assertThatThrownBy(() -> only.log().changes().add(old.member.http()))
@@ -136,7 +139,7 @@ class ClusterLevelTest {
     }
 
     /** Knows the requests of the release before feature levels, and stores nothing. */
-    private RaftPortServer olderServer(Node node, Known known) throws IOException {
+    private RaftPortServer olderServer(Node node, KnownMembers known) throws IOException {
         return new RaftPortServer(
                 GroupFixture.SECRET,
                 null,

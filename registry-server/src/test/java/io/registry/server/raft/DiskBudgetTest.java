@@ -14,6 +14,7 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.disk.DiskBudget;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;

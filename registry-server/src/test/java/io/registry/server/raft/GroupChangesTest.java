@@ -9,8 +9,11 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
-import io.registry.server.raft.GroupMembership.Known;
-import io.registry.server.raft.RaftPortMessages.Hello;
+import io.registry.server.raft.port.KnownMembers;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortMessages.Hello;
+import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -118,21 +121,21 @@ class GroupChangesTest {
 
     @Test
     void removedMemberWithOldDataIsNotAdded() throws IOException {
-        saying(other, new Known(7, List.of(SELF), true));
+        saying(other, new KnownMembers(7, List.of(SELF), true));
 
         assertRefused(other.http(), "a member that was removed (expected: a node with an empty data directory)");
     }
 
     @Test
     void memberOfAnotherClusterIsNotAdded() throws IOException {
-        saying(other, new Known(7, List.of(other), false));
+        saying(other, new KnownMembers(7, List.of(other), false));
 
         assertRefused(other.http(), "which belongs to a cluster already (expected: a node that waits)");
     }
 
     @Test
     void nodeThatHasNotFoundTheClusterIsNotAdded() throws IOException {
-        saying(other, Known.NOTHING);
+        saying(other, KnownMembers.NOTHING);
 
         assertRefused(other.http(), "which has not found this cluster yet");
     }
@@ -140,7 +143,7 @@ class GroupChangesTest {
     @Test
     void nodeAdvertisingAnotherAddressIsNotAdded() throws IOException {
         ClusterMember elsewhere = new ClusterMember(other.id(), "10.0.0.1:8848", "", other.raft());
-        saying(elsewhere, new Known(7, List.of(SELF), false));
+        saying(elsewhere, new KnownMembers(7, List.of(SELF), false));
 
         assertRefused(other.http(), "but the node there advertises 10.0.0.1:8848");
     }
@@ -177,7 +180,7 @@ class GroupChangesTest {
                 .hasMessageContaining(message);
     }
 
-    private void saying(ClusterMember node, Known known) throws IOException {
+    private void saying(ClusterMember node, KnownMembers known) throws IOException {
         answering(node, (kind, question) -> RaftPortMessages.encode(new Hello(node, known, 0, List.of())));
     }
 

@@ -6,6 +6,8 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.port.ForeignNodes;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
@@ -98,8 +100,8 @@ final class GroupFixture implements AutoCloseable {
     }
 
     /** Stands for a node that knows no cluster, and so refuses none. */
-    static Strangers blankNode() {
-        return new Strangers(LogFixture.NODE, () -> GroupMembership.Known.NOTHING, System::nanoTime);
+    static ForeignNodes blankNode() {
+        return new ForeignNodes(LogFixture.NODE, () -> KnownMembers.NOTHING, System::nanoTime);
     }
 
     Node add() {

@@ -4,6 +4,7 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.raft.disk.LogFiles;
+import io.registry.server.raft.disk.UnusableLogException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.ListedMembers;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.Ports;
@@ -47,8 +48,7 @@ class PublishedPortsTest {
                     .contains(":" + (advertised - 1000), ":" + (bound - 1000));
         }
 
-        new MembersFile(data.resolve("raft"))
-                .write(new GroupMembership.Known(1, List.of(withPortsOf(advertised)), false));
+        new MembersFile(data.resolve("raft")).write(new KnownMembers(1, List.of(withPortsOf(advertised)), false));
         assertThat(announced(unreached)).isEqualTo(withPortsOf(advertised));
     }
 
@@ -59,8 +59,7 @@ class PublishedPortsTest {
         try (proxy) {
             assertThat(announced(raft.getPort())).isEqualTo(withPortsOf(advertised));
 
-            new MembersFile(data.resolve("raft"))
-                    .write(new GroupMembership.Known(1, List.of(withPortsOf(bound)), false));
+            new MembersFile(data.resolve("raft")).write(new KnownMembers(1, List.of(withPortsOf(bound)), false));
             assertThat(announced(raft.getPort())).isEqualTo(withPortsOf(bound));
         }
     }

@@ -11,6 +11,8 @@ import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.raft.disk.LogSizes;
+import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
 import java.io.IOException;
@@ -177,7 +179,7 @@ class RaftLogTest {
     @Test
     void aChangeThatIsTooLongIsRefused() {
         try (LogFixture log = LogFixture.open(directory)) {
-            Namespace namespace = new Namespace("dev", "x".repeat(RaftSettings.ENTRY_BYTES_MAX), "");
+            Namespace namespace = new Namespace("dev", "x".repeat(LogSizes.ENTRY_BYTES_MAX), "");
 
             assertThatThrownBy(() -> log.propose(new PersistentCommand.PutNamespace(namespace)))
                     .isInstanceOfSatisfying(

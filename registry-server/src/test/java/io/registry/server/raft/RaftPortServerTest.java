@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.RaftPortSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

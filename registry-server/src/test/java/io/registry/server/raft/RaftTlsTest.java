@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.RaftPortSocket;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCertificates;
 import java.io.IOException;

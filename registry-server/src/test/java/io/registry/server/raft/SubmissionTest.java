@@ -10,6 +10,12 @@ import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.disk.DiskBudget;
+import io.registry.server.raft.disk.DiskSpaceCheck;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.Refusal;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import java.io.IOException;
@@ -181,7 +187,7 @@ class SubmissionTest {
                 group,
                 membership,
                 new GroupChanges(group, () -> 0),
-                new Admission(new DiskBudget(config.directory(), 0, () -> 0), new PersistentStore()),
+                new DiskSpaceCheck(new DiskBudget(config.directory(), 0, () -> 0), new PersistentStore()),
                 () -> member);
         RaftPortServer server = new RaftPortServer(
                 SECRET,

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: thread-safe. Costs one system call while nothing has changed.
  */
-final class VoteFile {
+public final class VoteFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
 
@@ -32,14 +32,14 @@ final class VoteFile {
     private @Nullable Version keptVersion;
 
     /** {@code directory} is that of the log's segments. */
-    VoteFile(Path directory) {
+    public VoteFile(Path directory) {
         this.directory = directory;
         this.file = directory.resolve("raft-meta");
         this.kept = directory.resolve("raft-meta.kept");
     }
 
     /** Undoes a failed write. Call before Ratis opens the log. */
-    void recover() throws IOException {
+    public void recover() throws IOException {
         if (isEmpty(file) && Files.exists(kept)) {
             AtomicFile.replace(kept, file);
             LOG.warn("restored term and vote, which a failed write had emptied: file={}", file);
@@ -55,7 +55,7 @@ final class VoteFile {
     }
 
     /** Keeps the present term and vote, or throws if they are not stored. */
-    void keep() throws IOException {
+    public void keep() throws IOException {
         lock.lock();
         try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A segment has an eight-byte magic number, entries and zero padding. An entry has a varint length, a message that
  * starts with term and index, and the CRC-32C of both.
  */
-final class LogFiles {
+public final class LogFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
@@ -50,7 +50,7 @@ final class LogFiles {
 
     private final Path directory;
 
-    LogFiles(Path directory) {
+    public LogFiles(Path directory) {
         this.directory = directory;
     }
 
@@ -59,7 +59,7 @@ final class LogFiles {
      *
      * @return the index of each segment's last entry, by that of its first
      */
-    NavigableMap<Long, Long> check() throws IOException {
+    public NavigableMap<Long, Long> check() throws IOException {
         NavigableMap<Long, Long> segments = new TreeMap<>();
         if (!Files.isDirectory(directory)) {
             return segments;
@@ -86,7 +86,7 @@ final class LogFiles {
      *
      * @throws UnusableLogException if there is a gap, at which Ratis would wait forever and could not be closed
      */
-    long lastIndex(long snapshot, NavigableMap<Long, Long> segments) throws UnusableLogException {
+    public long lastIndex(long snapshot, NavigableMap<Long, Long> segments) throws UnusableLogException {
         long last = snapshot;
         for (Map.Entry<Long, Long> segment : segments.entrySet()) {
             if (segment.getKey() > last + 1 && segment.getValue() >= segment.getKey()) {

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.StateCodec;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: thread-safe; blocks while a snapshot is written.
  */
-final class Compaction {
+public final class Compaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
 
@@ -28,14 +28,14 @@ final class Compaction {
      *
      * @param logBytes the sum of all entries applied since the log was opened
      */
-    record Position(TermIndex at, PersistentState state, long stateBytes, long logBytes) {
+    public record Position(TermIndex at, PersistentState state, long stateBytes, long logBytes) {
 
         long historyBytes() {
             return state.history().bytes();
         }
     }
 
-    interface Log {
+    public interface Log {
 
         /** Returns the latest applied position, or null while no snapshot may be taken. */
         @Nullable
@@ -59,7 +59,7 @@ final class Compaction {
 
     private int checksToSkip;
 
-    Compaction(SnapshotFiles files, DiskBudget disk, int entriesMax, Log log) {
+    public Compaction(SnapshotFiles files, DiskBudget disk, int entriesMax, Log log) {
         this.files = files;
         this.disk = disk;
         this.entriesMax = entriesMax;
@@ -67,14 +67,14 @@ final class Compaction {
     }
 
     /** Records a snapshot that was written, loaded or installed. */
-    void covered(Position position) {
+    public void covered(Position position) {
         baseline = new Baseline(
                 position.at().getIndex(), position.stateBytes(), position.historyBytes(), position.logBytes());
         disk.snapshotTaken(files.latestBytes(), position.stateBytes());
     }
 
     /** Call about once a second. */
-    void whenDue() {
+    public void whenDue() {
         exclusively(() -> {
             Position now = log.position();
             if (checksToSkip > 0) {
@@ -86,7 +86,7 @@ final class Compaction {
     }
 
     /** Call on the apply thread after each command. */
-    void whenOverdue(Position now) {
+    public void whenOverdue(Position now) {
         if (isOverdue(now)) {
             exclusively(() -> {
                 if (isOverdue(now) && log.position() != null) {
@@ -114,7 +114,7 @@ final class Compaction {
     }
 
     /** Runs a step while no snapshot is being written. */
-    void exclusively(Runnable step) {
+    public void exclusively(Runnable step) {
         writing.lock();
         try {
             step.run();

@@ -1,8 +1,7 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.raft.GroupMembership.Known;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,29 +16,29 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: thread-safe.
  */
-final class Strangers {
+public final class ForeignNodes {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Strangers.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ForeignNodes.class);
 
     /** A stranger at a member's address is called several times a second; this outlasts its restart. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
     private final ClusterMember self;
-    private final Supplier<Known> known;
+    private final Supplier<KnownMembers> known;
     private final LongSupplier nanos;
     private volatile Supplier<Lineage> lineage = () -> Lineage.UNKNOWN;
 
     /** When each was last met, by HTTP address. Only nodes that know the secret get here. */
     private final Map<String, Long> metNanos = new ConcurrentHashMap<>();
 
-    Strangers(ClusterMember self, Supplier<Known> known, LongSupplier nanos) {
+    public ForeignNodes(ClusterMember self, Supplier<KnownMembers> known, LongSupplier nanos) {
         this.self = self;
         this.known = known;
         this.nanos = nanos;
     }
 
     /** Call before each opening of the log. */
-    void follow(Supplier<Lineage> ofLog) {
+    public void follow(Supplier<Lineage> ofLog) {
         lineage = ofLog;
     }
 
@@ -53,7 +52,7 @@ final class Strangers {
     }
 
     /** Returns whether a node belongs to another cluster, and remembers the answer. */
-    boolean recognize(Introduction other) {
+    public boolean recognize(Introduction other) {
         Introduction own = own();
         if (!other.isStrangerTo(own)) {
             metNanos.remove(other.http());
@@ -83,14 +82,14 @@ final class Strangers {
     }
 
     /** Returns the HTTP addresses of the strangers, in order. */
-    List<String> addresses() {
+    public List<String> addresses() {
         long now = nanos.getAsLong();
         metNanos.values().removeIf(met -> now - met > REMEMBERED.toNanos());
         return metNanos.keySet().stream().sorted().toList();
     }
 
     /** Returns whether strangers have the addresses of most members, so that this node's cluster has been replaced. */
-    boolean holdMajority() {
+    public boolean holdMajority() {
         List<String> addresses = addresses();
         List<ClusterMember> members = known.get().members();
         long taken = members.stream()
@@ -100,7 +99,7 @@ final class Strangers {
     }
 
     /** Call when this node leaves its cluster, whose strangers need not be those of the next. */
-    void forget() {
+    public void forget() {
         lineage = () -> Lineage.UNKNOWN;
         metNanos.clear();
     }

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import java.io.IOException;
 
@@ -6,12 +6,12 @@ import java.io.IOException;
 public final class UnusableLogException extends IOException {
 
     /** Names the whole directory: a node whose log alone is gone does not start either. */
-    static final String REMEDY =
+    public static final String REMEDY =
             "with an empty data directory, a member rejoins its cluster and a standalone server can restore a backup";
 
     private static final long serialVersionUID = 1L;
 
-    UnusableLogException(String message) {
+    public UnusableLogException(String message) {
         super(message);
     }
 }

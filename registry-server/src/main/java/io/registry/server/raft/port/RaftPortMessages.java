@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -9,7 +9,6 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.member.ClusterMember;
-import io.registry.server.raft.GroupMembership.Known;
 import io.registry.server.schema.PeerProto;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,55 +16,56 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The messages of {@code peer.proto}, which share the Raft port with those of Ratis. Unknown fields are rejected. */
-final class RaftPortMessages {
+public final class RaftPortMessages {
 
     /** Request types; the first four carry Ratis messages. */
-    static final int VOTE = 1;
+    public static final int VOTE = 1;
 
-    static final int APPEND = 2;
-    static final int INSTALL_SNAPSHOT = 3;
-    static final int START_ELECTION = 4;
+    public static final int APPEND = 2;
+    public static final int INSTALL_SNAPSHOT = 3;
+    public static final int START_ELECTION = 4;
 
     /** Requests a node's identity and member list. */
-    static final int HELLO = 5;
+    public static final int HELLO = 5;
 
     /** Appends entries to the Raft log. */
-    static final int PROPOSE = 6;
+    public static final int PROPOSE = 6;
 
     /** Replaces the member that had the caller's address, or updates the caller's addresses. */
-    static final int JOIN = 7;
+    public static final int JOIN = 7;
 
     /** Adds the node at an address. */
-    static final int ADD = 8;
+    public static final int ADD = 8;
 
     /** Removes a member by address or id. */
-    static final int REMOVE = 9;
+    public static final int REMOVE = 9;
 
     /**
      * Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. With any
      * content, the majority must confirm it anew.
      */
-    static final int COMMIT_INDEX = 10;
+    public static final int COMMIT_INDEX = 10;
 
     /** Requests a node's {@link Status}. */
-    static final int STATUS = 11;
+    public static final int STATUS = 11;
 
     /** Exchanges {@link Introduction}s. Begins each connection, and is repeated when the caller's has changed. */
-    static final int INTRODUCE = 12;
+    public static final int INTRODUCE = 12;
 
     /**
      * The response to {@link #STATUS}.
      *
      * @param featureLevel the highest that the node supports
      * @param hasRoom whether its disk has room for writes
-     * @param historyRoom see {@link DiskBudget#lastingHistoryMax}
+     * @param historyRoom see {@code DiskBudget.lastingHistoryMax}
      * @param stopping whether it is a pod that has begun to stop
-     * @param followers see {@link RaftMember#followers}
+     * @param followers see {@code RaftMember.followers}
      */
-    record Status(int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {
+    public record Status(
+            int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {
 
         /** What is presumed of a node that is too old to report its status. */
-        static Status presumed(int featureLevel) {
+        public static Status presumed(int featureLevel) {
             return new Status(featureLevel, true, Long.MAX_VALUE, false, List.of());
         }
     }
@@ -77,10 +77,10 @@ final class RaftPortMessages {
      * @param committed its commit index
      * @param wanted the HTTP addresses with which it would form a group
      */
-    record Hello(ClusterMember self, Known known, long committed, List<String> wanted) {
+    public record Hello(ClusterMember self, KnownMembers known, long committed, List<String> wanted) {
 
         /** A node that waits to join, or was removed, only repeats a list that it was once told. */
-        boolean isMember() {
+        public boolean isMember() {
             return known.has(self.id());
         }
     }
@@ -92,13 +92,13 @@ final class RaftPortMessages {
      * @param code the name of an error code; empty on success
      * @param notTaken whether the request certainly had no effect, so that a retry is safe
      */
-    record Outcome(long index, String code, String message, boolean notTaken) {
+    public record Outcome(long index, String code, String message, boolean notTaken) {
 
-        static Outcome done(long index) {
+        public static Outcome done(long index) {
             return new Outcome(index, "", "", false);
         }
 
-        static Outcome refused(RegistryException refusal) {
+        public static Outcome refused(RegistryException refusal) {
             String message = String.valueOf(refusal.getMessage());
             return new Outcome(0, refusal.code().name(), message, Refusal.isNotTaken(refusal));
         }
@@ -106,15 +106,15 @@ final class RaftPortMessages {
 
     private RaftPortMessages() {}
 
-    static byte[] encode(ClusterMember member) {
+    public static byte[] encode(ClusterMember member) {
         return toMessage(member).toByteArray();
     }
 
-    static ClusterMember member(byte[] bytes) throws IOException {
+    public static ClusterMember member(byte[] bytes) throws IOException {
         return fromMessage(parse(PeerProto.Member.parser(), bytes));
     }
 
-    static byte[] encode(Hello hello) {
+    public static byte[] encode(Hello hello) {
         return PeerProto.Hello.newBuilder()
                 .setSelf(toMessage(hello.self()))
                 .addAllMembers(hello.known().members().stream()
@@ -128,17 +128,17 @@ final class RaftPortMessages {
                 .toByteArray();
     }
 
-    static Hello hello(byte[] bytes) throws IOException {
+    public static Hello hello(byte[] bytes) throws IOException {
         PeerProto.Hello hello = parse(PeerProto.Hello.parser(), bytes);
         List<ClusterMember> members = new ArrayList<>();
         for (PeerProto.Member member : hello.getMembersList()) {
             members.add(fromMessage(member));
         }
-        Known known = new Known(hello.getMembersIndex(), members, hello.getLeft());
+        KnownMembers known = new KnownMembers(hello.getMembersIndex(), members, hello.getLeft());
         return new Hello(fromMessage(hello.getSelf()), known, hello.getCommitted(), List.copyOf(hello.getWantedList()));
     }
 
-    static byte[] encode(Status status) {
+    public static byte[] encode(Status status) {
         return PeerProto.Status.newBuilder()
                 .setFeatureLevel(status.featureLevel())
                 .setHasRoom(status.hasRoom())
@@ -150,7 +150,7 @@ final class RaftPortMessages {
     }
 
     /** Skips unknown fields, because members of different versions compare themselves by this message. */
-    static Status status(byte[] bytes) throws IOException {
+    public static Status status(byte[] bytes) throws IOException {
         PeerProto.Status status = PeerProto.Status.parseFrom(bytes);
         return new Status(
                 status.getFeatureLevel(),
@@ -193,19 +193,19 @@ final class RaftPortMessages {
                         .toList()));
     }
 
-    static byte[] encodeEntries(List<byte[]> entries) {
+    public static byte[] encodeEntries(List<byte[]> entries) {
         var out = PeerProto.Entries.newBuilder();
         entries.forEach(entry -> out.addEntry(UnsafeByteOperations.unsafeWrap(entry)));
         return out.build().toByteArray();
     }
 
-    static List<byte[]> entries(byte[] bytes) throws IOException {
+    public static List<byte[]> entries(byte[] bytes) throws IOException {
         return parse(PeerProto.Entries.parser(), bytes).getEntryList().stream()
                 .map(ByteString::toByteArray)
                 .toList();
     }
 
-    static byte[] encodeOutcomes(List<Outcome> outcomes) {
+    public static byte[] encodeOutcomes(List<Outcome> outcomes) {
         var out = PeerProto.Outcomes.newBuilder();
         for (Outcome outcome : outcomes) {
             out.addOutcome(PeerProto.Outcome.newBuilder()
@@ -217,7 +217,7 @@ final class RaftPortMessages {
         return out.build().toByteArray();
     }
 
-    static List<Outcome> outcomes(byte[] bytes) throws IOException {
+    public static List<Outcome> outcomes(byte[] bytes) throws IOException {
         return parse(PeerProto.Outcomes.parser(), bytes).getOutcomeList().stream()
                 .map(each -> new Outcome(each.getIndex(), each.getCode(), each.getMessage(), each.getNotTaken()))
                 .toList();

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import java.io.File;
 import java.nio.file.Path;
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * Decides in bytes what the Raft log may take of its disk. Writes need the reserve plus room for the next snapshot. The
  * reserve is left for what frees space, snapshots and removals, and for the entries of the leader.
  *
- * <p>The history of configuration entries must not stop the writes of a cluster, so {@link HistoryRoom} gives it only {@linkplain #historyMax what the
+ * <p>The history of configuration entries must not stop the writes of a cluster, so {@code HistoryRoom} gives it only {@linkplain #historyMax what the
  * rest leaves}.
  *
  * <p>The log is compacted when its <i>surplus</i>, the bytes that are stored beyond one snapshot of the state, reaches a
@@ -22,21 +22,21 @@ import java.util.function.LongSupplier;
  *
  * <p><b>Threading</b>: thread-safe. Checking for room costs one system call. One thread measures the history's.
  */
-final class DiskBudget {
+public final class DiskBudget {
 
-    private static final long SURPLUS_MIN = 2L * RaftSettings.SEGMENT_BYTES_MAX;
+    private static final long SURPLUS_MIN = 2L * LogSizes.SEGMENT_BYTES_MAX;
 
     /** What must stay free even of the reserve, so that the disk does not fill up in the middle of an entry. */
-    private static final long MARGIN = 4L * RaftSettings.CHUNK_BYTES_MAX;
+    private static final long MARGIN = 4L * LogSizes.CHUNK_BYTES_MAX;
 
     /** The part of the files' bound that does not grow with the state. */
-    private static final long FILES_BASE = SURPLUS_MIN * 3 / 2 + 2L * RaftSettings.SEGMENT_BYTES_MAX;
+    private static final long FILES_BASE = SURPLUS_MIN * 3 / 2 + 2L * LogSizes.SEGMENT_BYTES_MAX;
 
     /** Text at most doubles in UTF-8. */
     static final int ENCODING_FACTOR = 2;
 
     /** What gives way to a shortage is lost, so that counts only once so many measurements in a row have found it. */
-    static final int MEASUREMENTS_OF_A_SHORTAGE = 60;
+    public static final int MEASUREMENTS_OF_A_SHORTAGE = 60;
 
     private final File directory;
     private final long reserve;
@@ -52,14 +52,14 @@ final class DiskBudget {
     private volatile long lastingHistoryMax = Long.MAX_VALUE;
 
     /** With a {@code reserve} of 0 only snapshots are checked. */
-    DiskBudget(Path directory, long reserve, LongSupplier stateBytes) {
+    public DiskBudget(Path directory, long reserve, LongSupplier stateBytes) {
         this.directory = directory.toFile();
         this.reserve = reserve;
         this.stateBytes = stateBytes;
     }
 
     /** Returns whether writes are accepted. */
-    boolean hasRoom() {
+    public boolean hasRoom() {
         return reserve == 0
                 || directory.getUsableSpace() + Math.min(storedHistory, historyInReserve())
                         >= reserve + snapshotBytes();
@@ -74,7 +74,7 @@ final class DiskBudget {
      * Returns the size in memory up to which a history keeps neither a write nor a snapshot from fitting. There is no bound
      * if the disk is too full even without one. Call while no snapshot is being written.
      */
-    long historyMax() {
+    public long historyMax() {
         long snapshot = snapshotBytes();
         // In this order, a segment that is deleted meanwhile counts twice, and no version is lost for it.
         long files = bytes(directory);
@@ -90,7 +90,7 @@ final class DiskBudget {
     }
 
     /** Call about once a second, while no snapshot is being written. */
-    void measureHistoryMax() {
+    public void measureHistoryMax() {
         measured.add(historyMax());
         if (measured.size() == MEASUREMENTS_OF_A_SHORTAGE) {
             lastingHistoryMax = Collections.max(measured);
@@ -99,7 +99,7 @@ final class DiskBudget {
     }
 
     /** Returns the highest {@link #historyMax} of the latest measurements; no bound until there are enough. */
-    long lastingHistoryMax() {
+    public long lastingHistoryMax() {
         return lastingHistoryMax;
     }
 
@@ -122,7 +122,7 @@ final class DiskBudget {
     }
 
     /** Returns whether so many bytes fit, if necessary into the reserve. */
-    boolean fits(long bytes) {
+    public boolean fits(long bytes) {
         return directory.getUsableSpace() >= bytes + Math.min(reserve, MARGIN);
     }
 
@@ -136,12 +136,11 @@ final class DiskBudget {
      * the history has shrunk since the latest snapshot.
      */
     boolean isCompactionDue(long surplus, long state, boolean historyShrunk) {
-        return surplus >= surplusMax(state)
-                || (historyShrunk || surplus >= RaftSettings.SEGMENT_BYTES_MAX) && !hasRoom();
+        return surplus >= surplusMax(state) || (historyShrunk || surplus >= LogSizes.SEGMENT_BYTES_MAX) && !hasRoom();
     }
 
     /** Returns the error message for a rejected write. */
-    String refusal() {
+    public String refusal() {
         long left = directory.getUsableSpace();
         String snapshot = left < reserve ? "" : ", and " + snapshotBytes() + " for a snapshot";
         return "the disk of " + directory + " has " + left + " bytes left (expected: at least " + reserve + snapshot

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.server.core.member.HostPort;
 import io.registry.server.net.PeerSecret;
@@ -15,26 +15,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe.
  */
-final class RaftPortClients implements Closeable {
+public final class RaftPortClients implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final Strangers strangers;
+    private final ForeignNodes strangers;
     private final Map<String, RaftPortClient> byAddress = new ConcurrentHashMap<>();
 
-    RaftPortClients(PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
+    public RaftPortClients(PeerSecret secret, @Nullable SocketTls tls, ForeignNodes strangers) {
         this.secret = secret;
         this.tls = tls;
         this.strangers = strangers;
     }
 
     /** Returns the client to {@code host:port}. */
-    RaftPortClient to(String address) {
+    public RaftPortClient to(String address) {
         return byAddress.computeIfAbsent(
                 address, each -> new RaftPortClient(socketAddress(each), secret, tls, strangers));
     }
 
-    static InetSocketAddress socketAddress(String address) {
+    public static InetSocketAddress socketAddress(String address) {
         HostPort parts = HostPort.of(address);
         return InetSocketAddress.createUnresolved(parts.bareHost(), parts.port());
     }

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,7 +40,7 @@ class RaftPortMessagesTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, 0, 200})
     void aHelloKeepsItsBytes(long index) throws IOException {
-        var known = new GroupMembership.Known(index, index < 0 ? List.of() : List.of(MEMBER), index > 0);
+        var known = new KnownMembers(index, index < 0 ? List.of() : List.of(MEMBER), index > 0);
         var hello = new RaftPortMessages.Hello(MEMBER, known, index + 1, List.of("127.0.0.2:8848"));
 
         assertThat(RaftPortMessages.hello(Golden.verified("raft.hello." + index, RaftPortMessages.encode(hello))))

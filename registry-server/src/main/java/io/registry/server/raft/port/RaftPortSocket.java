@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.server.net.FrameMac;
 import io.registry.server.net.PeerSecret;
@@ -32,13 +32,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one thread at a time.
  */
-final class RaftPortSocket implements Closeable {
+public final class RaftPortSocket implements Closeable {
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Frame(int kind, byte[] content) {}
+    public record Frame(int kind, byte[] content) {}
 
     /** Holds a batch that ends with the largest entry. Members that know only small entries accept 8 MB. */
-    static final int FRAME_BYTES_MAX = 16 << 20;
+    public static final int FRAME_BYTES_MAX = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftPortSocket.class);
 
@@ -71,7 +71,7 @@ final class RaftPortSocket implements Closeable {
     }
 
     /** Connects to a member and authenticates it. {@code tls} is null for plain text. */
-    static RaftPortSocket connect(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls)
+    public static RaftPortSocket connect(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls)
             throws IOException {
         String host = address.getHostString();
         Socket socket = new Socket();
@@ -90,7 +90,7 @@ final class RaftPortSocket implements Closeable {
     }
 
     /** Authenticates an incoming connection. */
-    static RaftPortSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
+    public static RaftPortSocket accept(Socket socket, PeerSecret secret, @Nullable SocketTls tls) throws IOException {
         return withTimeout(
                 socket,
                 HANDSHAKE_MILLIS,
@@ -189,7 +189,7 @@ final class RaftPortSocket implements Closeable {
         return bytes;
     }
 
-    void send(Frame frame) throws IOException {
+    public void send(Frame frame) throws IOException {
         if (frame.content().length > FRAME_BYTES_MAX) {
             throw new IOException(
                     "frame: " + frame.content().length + " bytes (expected: at most " + FRAME_BYTES_MAX + ")");
@@ -205,7 +205,7 @@ final class RaftPortSocket implements Closeable {
     }
 
     /** {@code millis} is the read timeout. */
-    Frame receive(int millis) throws IOException {
+    public Frame receive(int millis) throws IOException {
         socket.setSoTimeout(millis);
         int length = in.readInt();
         if (length < 0 || length > FRAME_BYTES_MAX) {

@@ -1,8 +1,7 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
-import io.registry.server.raft.GroupMembership.Known;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param members empty if the node knows no cluster
  * @param lineage unknown until the log is opened, and from an older member
  */
-record Introduction(String http, String clusterId, List<NodeId> members, Lineage lineage) {
+public record Introduction(String http, String clusterId, List<NodeId> members, Lineage lineage) {
 
-    static Introduction of(ClusterMember node, Known known, Lineage lineage) {
+    static Introduction of(ClusterMember node, KnownMembers known, Lineage lineage) {
         return new Introduction(
                 node.http(),
                 known.clusterId(),

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class AdmissionTest {
+class DiskSpaceCheckTest {
 
     @Test
     void versionsCanBeDroppedWhileWritesAreRefused(@TempDir Path directory) {
-        Admission admission =
-                new Admission(new DiskBudget(directory, Long.MAX_VALUE / 2, () -> 0), new PersistentStore());
+        DiskSpaceCheck admission =
+                new DiskSpaceCheck(new DiskBudget(directory, Long.MAX_VALUE / 2, () -> 0), new PersistentStore());
 
         assertThatThrownBy(() -> admission.check(CommandCodec.encode(new PersistentCommand.SetSwitch("a", "b"))))
                 .hasMessageContaining("bytes left");

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -13,13 +13,13 @@ import java.util.Arrays;
  *
  * <p><b>Threading</b>: thread-safe.
  */
-record Admission(DiskBudget disk, PersistentStore store) {
+public record DiskSpaceCheck(DiskBudget disk, PersistentStore store) {
 
     /** Any command that only names its target is shorter. */
     private static final int REMOVAL_BYTES_MAX = 4 << 10;
 
     /** Throws {@code STORAGE} unless there is room. A removal may use the reserve, because it makes room. */
-    void check(byte[] entry) {
+    public void check(byte[] entry) {
         if (!disk.hasRoom() && !(isRemoval(entry) && disk.fits(entry.length)) && !isPaddingThatFits(entry)) {
             throw new RegistryException(ErrorCode.STORAGE, disk.refusal());
         }
@@ -28,7 +28,7 @@ record Admission(DiskBudget disk, PersistentStore store) {
     /** A purge needs it, and then deletes the whole segment. */
     private boolean isPaddingThatFits(byte[] entry) {
         return entry.length > REMOVAL_BYTES_MAX
-                && disk.fits(RaftSettings.SEGMENT_BYTES_MAX)
+                && disk.fits(LogSizes.SEGMENT_BYTES_MAX)
                 && Arrays.equals(entry, CommandCodec.encode(LogErasure.padding()));
     }
 

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.server.core.event.Failures;
 import io.registry.server.net.PeerSecret;
@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
-final class RaftPortServer implements Closeable {
+public final class RaftPortServer implements Closeable {
 
-    interface Handler {
+    public interface Handler {
 
         /**
          * Returns the response to a request.
@@ -44,8 +44,8 @@ final class RaftPortServer implements Closeable {
     }
 
     static final int PROBE = 255;
-    static final int REFUSED = 254;
-    static final int ANSWERED = 253;
+    public static final int REFUSED = 254;
+    public static final int ANSWERED = 253;
     static final int STRANGER = 252;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftPortServer.class);
@@ -63,7 +63,7 @@ final class RaftPortServer implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final Strangers strangers;
+    private final ForeignNodes strangers;
     private final Handler handler;
     private final ExecutorService threads;
     private final ServerSocket server;
@@ -73,8 +73,12 @@ final class RaftPortServer implements Closeable {
     private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
 
     /** Does not bind the port. {@code tls} is null for plain text. */
-    RaftPortServer(
-            PeerSecret secret, @Nullable SocketTls tls, Strangers strangers, Handler handler, ExecutorService threads)
+    public RaftPortServer(
+            PeerSecret secret,
+            @Nullable SocketTls tls,
+            ForeignNodes strangers,
+            Handler handler,
+            ExecutorService threads)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
@@ -84,7 +88,7 @@ final class RaftPortServer implements Closeable {
         this.server = new ServerSocket();
     }
 
-    void open(InetSocketAddress address) throws IOException {
+    public void open(InetSocketAddress address) throws IOException {
         server.setReuseAddress(true);
         // With the default backlog of 50, the system would drop a member's connection that follows a burst of others.
         server.bind(address, 1024);

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.config.ConfigKey;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threading</b>: one thread; blocks.
  */
-final class LogErasure {
+public final class LogErasure {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogErasure.class);
 
@@ -34,6 +34,7 @@ final class LogErasure {
 
     private static final int PADDING_BYTES = 256 << 10;
     private static final int PADDINGS_PER_STEP = 16;
+    private static final long PADDING_TIMEOUT_MILLIS = 2_500;
 
     /** A round takes about five. */
     private static final int STEPS_BEFORE_WARNING = 20;
@@ -63,7 +64,7 @@ final class LogErasure {
     private int stepsToSkip;
 
     /** {@code root} is the directory of the Raft group. */
-    LogErasure(Path root, SnapshotFiles snapshots, Compaction compaction) {
+    public LogErasure(Path root, SnapshotFiles snapshots, Compaction compaction) {
         this.mark = root.resolve("last-purge");
         this.logFiles = new LogFiles(root.resolve("current"));
         this.snapshots = snapshots;
@@ -80,7 +81,7 @@ final class LogErasure {
      *
      * @param purgeIndex that of the latest purge in {@code now}, or a later one
      */
-    void step(Compaction.Position now, long purgeIndex, PersistentLog log) {
+    public void step(Compaction.Position now, long purgeIndex, PersistentLog log) {
         String purge = now.state().switches().get(ClusterSwitches.LAST_PURGE);
         if (stepsToSkip > 0) {
             stepsToSkip--;
@@ -150,7 +151,7 @@ final class LogErasure {
                     .toCompletableFuture()
                     // The proposal itself must end only with its entry, which frees its share of the heap.
                     .copy()
-                    .orTimeout(Forwarding.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .orTimeout(PADDING_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
             begun.padded = true;
         } while (--left > 0 && logFiles.endOfSegmentsUpTo(begun.index) == LogFiles.OPEN);

@@ -1,8 +1,9 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.Failures;
+import io.registry.server.raft.disk.UnusableLogException;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
@@ -14,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Maps failed proposals to the errors that callers receive. */
-final class Refusal {
+public final class Refusal {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Refusal.class);
 
     private static final String NOT_TAKEN =
             "no leader: a majority of the members does not answer; only persistent writes are rejected until"
@@ -25,14 +26,14 @@ final class Refusal {
     private Refusal() {}
 
     /** Returns the index of a committed entry, or throws. */
-    static long unlessDone(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
+    public static long unlessDone(@Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply != null && reply.isSuccess()) {
             return reply.getLogIndex();
         }
         throw of(reply == null ? failure : reply.getException());
     }
 
-    static RegistryException of(@Nullable Throwable failure) {
+    public static RegistryException of(@Nullable Throwable failure) {
         Throwable cause = root(failure == null ? new IOException("no answer") : failure);
         LOG.debug("a proposal failed", cause);
         if (cause instanceof RegistryException refusal) {
@@ -53,43 +54,43 @@ final class Refusal {
     }
 
     /** There is no leader, and the change was not accepted. */
-    static RegistryException noLeader() {
+    public static RegistryException noLeader() {
         return new RegistryException(ErrorCode.NO_LEADER, NOT_TAKEN);
     }
 
     /** Distinguishes {@link #noLeader()} from {@link #unknown()}, which has the same code. */
-    static boolean isNotTaken(RegistryException refusal) {
+    public static boolean isNotTaken(RegistryException refusal) {
         return refusal.code() == ErrorCode.NO_LEADER && NOT_TAKEN.equals(refusal.getMessage());
     }
 
     /** The request timed out, and the change may still commit. */
-    static RegistryException unknown() {
+    public static RegistryException unknown() {
         return new RegistryException(
                 ErrorCode.NO_LEADER,
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
 
     /** There is a leader, but this member lacks some of its entries; the change was not accepted. */
-    static RegistryException behind() {
+    public static RegistryException behind() {
         return new RegistryException(
                 ErrorCode.NOT_READY,
                 "this member is behind the leader of the Raft log; try again, or use another member");
     }
 
     /** The other members follow another log, so this one would never apply the change; it was not accepted. */
-    static RegistryException superseded() {
+    public static RegistryException superseded() {
         return new RegistryException(
                 ErrorCode.NO_LEADER, "no leader: the other members follow another log than this one; use one of them");
     }
 
     /** The command was committed, but this member received it inside a snapshot. */
-    static RegistryException resultUnknown() {
+    public static RegistryException resultUnknown() {
         return new RegistryException(
                 ErrorCode.NO_LEADER,
                 "the change was committed while this member was catching up, so it cannot tell whether it took effect");
     }
 
-    static Throwable root(Throwable failure) {
+    public static Throwable root(Throwable failure) {
         Failures.escalate(failure);
         Throwable cause = failure;
         while (!(cause instanceof UnusableLogException) && cause.getCause() != null) {

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param terms the oldest first
  */
-record Lineage(List<Term> terms) {
+public record Lineage(List<Term> terms) {
 
-    static final Lineage UNKNOWN = new Lineage(List.of());
+    public static final Lineage UNKNOWN = new Lineage(List.of());
 
     private static final int TERMS_MAX = 32;
 
@@ -36,7 +36,8 @@ record Lineage(List<Term> terms) {
     }
 
     /** Reads a log that has just been opened, which is much faster than its replay. */
-    static Lineage read(org.apache.ratis.server.raftlog.RaftLog log, @Nullable TermIndex snapshot) throws IOException {
+    public static Lineage read(org.apache.ratis.server.raftlog.RaftLog log, @Nullable TermIndex snapshot)
+            throws IOException {
         Lineage lineage = UNKNOWN;
         long index = Math.max(0, log.getStartIndex());
         if (snapshot != null) {
@@ -59,12 +60,12 @@ record Lineage(List<Term> terms) {
         return lineage;
     }
 
-    Lineage plus(LogEntryProto committed) {
+    public Lineage plus(LogEntryProto committed) {
         var id = committed.getStateMachineLogEntry().getClientId().asReadOnlyByteBuffer();
         return plus(committed.getTerm(), committed.getIndex(), id.remaining() < Long.BYTES ? 0 : id.getLong());
     }
 
-    Lineage plus(TermIndex committed) {
+    public Lineage plus(TermIndex committed) {
         return plus(committed.getTerm(), committed.getIndex(), 0);
     }
 

@@ -6,7 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.raft.GroupMembership.Known;
+import io.registry.server.raft.port.ForeignNodes;
+import io.registry.server.raft.port.Introduction;
+import io.registry.server.raft.port.KnownMembers;
+import io.registry.server.raft.port.Lineage;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
+import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.raft.port.RaftPortSocket;
 import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests on the Raft port between nodes that know the same secret. */
 @Tag("slow")
-class StrangersTest {
+class ForeignNodesTest {
 
     private static final int PATIENCE_MILLIS = 20_000;
 
@@ -39,10 +47,10 @@ class StrangersTest {
     private final ClusterMember b = SubmissionTest.member("b");
     private final ClusterMember c = SubmissionTest.member("c");
     private final AtomicLong nanos = new AtomicLong();
-    private final AtomicReference<Known> callerKnows = new AtomicReference<>(Known.NOTHING);
-    private final AtomicReference<Known> calleeKnows = new AtomicReference<>(Known.NOTHING);
-    private final Strangers caller = new Strangers(a, callerKnows::get, nanos::get);
-    private final Strangers callee = new Strangers(b, calleeKnows::get, nanos::get);
+    private final AtomicReference<KnownMembers> callerKnows = new AtomicReference<>(KnownMembers.NOTHING);
+    private final AtomicReference<KnownMembers> calleeKnows = new AtomicReference<>(KnownMembers.NOTHING);
+    private final ForeignNodes caller = new ForeignNodes(a, callerKnows::get, nanos::get);
+    private final ForeignNodes callee = new ForeignNodes(b, calleeKnows::get, nanos::get);
     private final List<Integer> handled = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -61,10 +69,10 @@ class StrangersTest {
         try (RaftPortServer server = new RaftPortServer(SECRET, null, callee, handler, threads);
                 RaftPortClient client = new RaftPortClient(address(b), SECRET, null, caller)) {
             server.open(address(b));
-            (callerLast ? calleeKnows : callerKnows).set(new Known(0, List.of(a, b), false, "one"));
+            (callerLast ? calleeKnows : callerKnows).set(new KnownMembers(0, List.of(a, b), false, "one"));
             client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS);
 
-            (callerLast ? callerKnows : calleeKnows).set(new Known(0, List.of(a, b), false, "another"));
+            (callerLast ? callerKnows : calleeKnows).set(new KnownMembers(0, List.of(a, b), false, "another"));
 
             assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
                     .isInstanceOf(RaftPortClient.Stranger.class);
@@ -82,7 +90,7 @@ class StrangersTest {
     @ParameterizedTest(name = "it shares a member: {0}")
     @ValueSource(booleans = {true, false})
     void anOlderCalleeIsRecognizedByItsMembers(boolean shares) throws IOException {
-        callerKnows.set(new Known(0, List.of(a, c), false, "one"));
+        callerKnows.set(new KnownMembers(0, List.of(a, c), false, "one"));
         try (ServerSocket port = new ServerSocket();
                 RaftPortClient client = new RaftPortClient(address(b), SECRET, null, caller)) {
             port.bind(address(b));
@@ -116,7 +124,7 @@ class StrangersTest {
 
     @Test
     void oneStrangerAmongThreeMembersIsNoMajority() {
-        callerKnows.set(new Known(0, List.of(a, b, c), false, "one"));
+        callerKnows.set(new KnownMembers(0, List.of(a, b, c), false, "one"));
 
         caller.recognize(new Introduction(b.http(), "another", List.of(), Lineage.UNKNOWN));
         caller.recognize(new Introduction("127.0.0.9:8848", "another", List.of(), Lineage.UNKNOWN));
@@ -128,8 +136,8 @@ class StrangersTest {
 
     /** Serves one connection, like a member from before introductions. */
     private void serveAsOlder(ServerSocket port, List<ClusterMember> members) {
-        byte[] hello =
-                RaftPortMessages.encode(new RaftPortMessages.Hello(b, new Known(0, members, false), 0, List.of()));
+        byte[] hello = RaftPortMessages.encode(
+                new RaftPortMessages.Hello(b, new KnownMembers(0, members, false), 0, List.of()));
         try (Socket socket = port.accept()) {
             RaftPortSocket peer = RaftPortSocket.accept(socket, SECRET, null);
             while (!socket.isClosed()) {

@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.port;
 
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
-final class RaftPortClient implements Closeable {
+public final class RaftPortClient implements Closeable {
 
     /** The member responded with an error. */
-    static final class Refused extends IOException {
+    public static final class Refused extends IOException {
 
         private static final long serialVersionUID = 1L;
 
@@ -29,7 +29,7 @@ final class RaftPortClient implements Closeable {
     }
 
     /** The request was not sent or not looked at, so a retry is safe. */
-    static class Unreached extends IOException {
+    public static class Unreached extends IOException {
 
         private static final long serialVersionUID = 1L;
 
@@ -43,7 +43,7 @@ final class RaftPortClient implements Closeable {
     }
 
     /** The node at the address belongs to another cluster. */
-    static final class Stranger extends Unreached {
+    public static final class Stranger extends Unreached {
 
         private static final long serialVersionUID = 1L;
 
@@ -63,12 +63,13 @@ final class RaftPortClient implements Closeable {
     private final InetSocketAddress address;
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final Strangers strangers;
+    private final ForeignNodes strangers;
     private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
     /** Connects lazily. {@code tls} is null for plain text. */
-    RaftPortClient(InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, Strangers strangers) {
+    public RaftPortClient(
+            InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, ForeignNodes strangers) {
         this.address = address;
         this.secret = secret;
         this.tls = tls;
@@ -81,7 +82,7 @@ final class RaftPortClient implements Closeable {
      * @param kind the request type, 0..200
      * @param millis the response timeout
      */
-    byte[] call(int kind, byte[] request, int millis) throws IOException {
+    public byte[] call(int kind, byte[] request, int millis) throws IOException {
         Connection pooled = idle.pollFirst();
         if (pooled != null) {
             try {
@@ -100,7 +101,7 @@ final class RaftPortClient implements Closeable {
      *
      * @throws Unreached if the request was not sent
      */
-    byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
+    public byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
         Connection connection = idle.pollFirst();
         if (connection != null) {
             try {

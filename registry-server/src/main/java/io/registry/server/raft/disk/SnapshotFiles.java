@@ -1,4 +1,4 @@
-package io.registry.server.raft;
+package io.registry.server.raft.disk;
 
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.persistent.PersistentState;
@@ -30,7 +30,7 @@ import org.apache.ratis.util.MD5FileUtil;
  *
  * <p><b>Threading</b>: thread-safe, if writing and installing exclude each other.
  */
-final class SnapshotFiles {
+public final class SnapshotFiles {
 
     private static final SnapshotRetentionPolicy LATEST_ONLY = new SnapshotRetentionPolicy() {
         @Override
@@ -50,18 +50,18 @@ final class SnapshotFiles {
     private int checksWithoutProgress;
 
     /** {@code root} is the directory of the Raft group. */
-    SnapshotFiles(Path root) {
+    public SnapshotFiles(Path root) {
         this.root = root;
         this.snapshots = root.resolve("sm");
         this.transfers = root.resolve("tmp");
     }
 
-    SimpleStateMachineStorage storage() {
+    public SimpleStateMachineStorage storage() {
         return storage;
     }
 
     /** Removes what an interrupted write or transfer has left. Call before Ratis opens the log. */
-    void recover() throws IOException {
+    public void recover() throws IOException {
         discardTransfers();
         for (Path aside : list(root, "sm.tmp*")) {
             if (list(snapshots, "snapshot.*").isEmpty()) {
@@ -78,7 +78,7 @@ final class SnapshotFiles {
     }
 
     /** Returns the index of the latest snapshot's last entry; -1 if there is none. Works before Ratis opens the log. */
-    long latestIndex() throws IOException {
+    public long latestIndex() throws IOException {
         return list(snapshots, "snapshot.*").stream()
                 .map(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
                         file.getFileName().toString()))
@@ -89,7 +89,7 @@ final class SnapshotFiles {
     }
 
     /** Reads a snapshot, or throws {@link UnusableLogException}. */
-    static PersistentState read(SingleFileSnapshotInfo snapshot) throws UnusableLogException {
+    public static PersistentState read(SingleFileSnapshotInfo snapshot) throws UnusableLogException {
         Path file = snapshot.getFile().getPath();
         try (InputStream in = Files.newInputStream(file)) {
             return StateCodec.read(in);
@@ -100,7 +100,7 @@ final class SnapshotFiles {
     }
 
     /** Writes a snapshot and deletes the earlier ones. After a failure nothing of it is left. */
-    void write(PersistentState state, TermIndex at) throws IOException {
+    public void write(PersistentState state, TermIndex at) throws IOException {
         Path file = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
         AtomicFile.write(file, out -> StateCodec.write(state, out));
         MD5Hash sum;
@@ -122,7 +122,7 @@ final class SnapshotFiles {
         return latest == null ? 0 : latest.getFile().getFileSize();
     }
 
-    void discardTransfers() throws IOException {
+    public void discardTransfers() throws IOException {
         for (Path transfer : list(transfers, "*")) {
             FileUtils.deleteFully(transfer);
         }
@@ -157,7 +157,7 @@ final class SnapshotFiles {
     }
 
     /** Makes a received snapshot durable, before Ratis deletes the one that it replaces and the log. */
-    void syncTransfers() throws IOException {
+    public void syncTransfers() throws IOException {
         for (Path transfer : list(transfers, "*")) {
             for (Path file : list(transfer, "*")) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -169,7 +169,7 @@ final class SnapshotFiles {
     }
 
     /** Makes the installation of a snapshot durable, and makes it the latest. */
-    void installed() {
+    public void installed() {
         AtomicFile.syncDirectory(root);
         storage.loadLatestSnapshot();
     }
