@@ -2,7 +2,7 @@ package io.registry.server.settings;
 
 import io.registry.api.check.Names;
 import io.registry.client.server.ServerAddress;
-import io.registry.server.mirror.MirrorConfig;
+import io.registry.server.mirror.sync.MirrorConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.registry.server.health.CheckHeaders;
 import io.registry.server.health.CheckResolver;
 import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.servlet.ExtraPort;
-import io.registry.server.mirror.MirrorConfig;
+import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.peer.PeerConfig;

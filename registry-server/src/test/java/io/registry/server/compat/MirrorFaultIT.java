@@ -7,7 +7,7 @@ import io.registry.server.compat.MirroredEstate.Replica;
 import io.registry.server.compat.MirroredEstate.Side;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.AdminApi;
-import io.registry.server.mirror.MirrorLinks;
+import io.registry.server.mirror.sync.MirrorLinks;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.TestCluster;

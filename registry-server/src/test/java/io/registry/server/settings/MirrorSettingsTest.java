@@ -3,7 +3,7 @@ package io.registry.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.mirror.MirrorConfig;
+import io.registry.server.mirror.sync.MirrorConfig;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
