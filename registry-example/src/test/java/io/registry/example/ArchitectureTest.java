@@ -55,7 +55,7 @@ class ArchitectureTest {
                 Module.of("registry-junit", "io.registry.junit", "org.junit.jupiter.api..", "java..", "org.jspecify.."),
                 Module.of(
                         "registry-spring-boot-starter",
-                        "io.registry.spring",
+                        "io.registry.spring..",
                         "io.registry.api..",
                         "io.registry.client",
                         "io.registry.client.metrics",

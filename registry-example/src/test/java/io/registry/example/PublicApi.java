@@ -79,6 +79,7 @@ record PublicApi(SortedMap<String, Set<String>> declarations) {
     /** Returns whether a package is a part of the libraries that applications must not use. */
     static boolean isInternal(String packageName) {
         return packageName.equals("io.registry.api.text")
+                || packageName.startsWith("io.registry.spring.internal")
                 || (packageName.startsWith("io.registry.client.") && !packageName.equals("io.registry.client.metrics"));
     }
 

@@ -47,7 +47,7 @@ class PublicApiTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"registry-api", "registry-client"})
+    @ValueSource(strings = {"registry-api", "registry-client", "registry-spring-boot-starter"})
     void internalPackagesSaySo(String module) throws IOException {
         Path sources = Repository.root().resolve(module).resolve("src/main/java");
         try (Stream<Path> files = Files.walk(sources)) {

@@ -1,6 +1,7 @@
 package io.registry.spring;
 
 import io.registry.api.NamingService;
+import io.registry.spring.internal.config.ImportStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;

@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
+import io.registry.spring.internal.config.ImportStatus;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

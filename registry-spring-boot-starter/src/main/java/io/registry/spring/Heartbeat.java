@@ -5,6 +5,7 @@ import io.registry.api.listen.FuzzyWatchEvent;
 import io.registry.api.listen.FuzzyWatcher;
 import io.registry.api.listen.ServiceChange;
 import io.registry.api.listen.ServiceListener;
+import io.registry.spring.internal.Timers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

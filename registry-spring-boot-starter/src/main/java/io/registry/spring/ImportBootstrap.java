@@ -1,5 +1,10 @@
 package io.registry.spring;
 
+import io.registry.spring.internal.config.ApplicationFiles;
+import io.registry.spring.internal.config.EntryParser;
+import io.registry.spring.internal.config.ImportRefresh;
+import io.registry.spring.internal.config.ImportedEntry;
+import io.registry.spring.internal.config.Imports;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -72,12 +77,18 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
                     prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP);
         }
         imports = new Imports(
-                skipped ? Optional.empty() : ClientSettings.bind(settings),
+                skipped ? any -> Optional.empty() : ImportBootstrap::client,
                 settings,
                 new EntryParser(resources.getClassLoader()));
         slot.skipped = skipped;
         slot.imports = imports;
         return imports;
+    }
+
+    private static Optional<Imports.Client> client(Binder settings) {
+        return ClientSettings.bind(settings)
+                .map(client -> new Imports.Client(
+                        "namespace " + client.namespace() + " at " + client.servers(), client.properties()));
     }
 
     /** Whether this is no real start, but AOT processing or Spring Cloud's bootstrap application. */

@@ -1,5 +1,7 @@
 package io.registry.spring;
 
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.config.ImportedEntry;
 import java.util.List;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;

@@ -5,6 +5,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.RefreshFailure;
+import io.registry.spring.internal.config.ImportStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
@@ -35,7 +38,7 @@ final class ImportMetrics implements MeterBinder {
         status.watch(entries -> {
             List<MultiGauge.Row<?>> rows = new ArrayList<>();
             for (ImportLocation entry : entries) {
-                for (Hold.Reason reason : Hold.Reason.values()) {
+                for (RefreshFailure.Reason reason : RefreshFailure.Reason.values()) {
                     rows.add(MultiGauge.Row.of(
                             Tags.of("entry", entry.name(), "reason", reason.label()),
                             () -> status.hold(entry)

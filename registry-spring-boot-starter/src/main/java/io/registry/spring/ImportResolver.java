@@ -1,5 +1,8 @@
 package io.registry.spring;
 
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.config.ImportedEntry;
+import io.registry.spring.internal.config.Imports;
 import java.util.List;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;

@@ -3,6 +3,7 @@ package io.registry.spring;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.registry.api.NamingService;
 import io.registry.client.metrics.NamingServiceMetrics;
+import io.registry.spring.internal.config.ImportStatus;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -3,6 +3,7 @@ package io.registry.spring;
 import io.registry.api.NamingService;
 import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
+import io.registry.spring.internal.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

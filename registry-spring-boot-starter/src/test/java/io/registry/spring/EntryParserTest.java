@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.registry.api.model.Config;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.config.EntryParser;
+import io.registry.spring.internal.config.EntryText;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Named.named;
 
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.config.YamlAliases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

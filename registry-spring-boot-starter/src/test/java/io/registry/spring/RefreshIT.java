@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.registry.spring.internal.config.ImportStatus;
 import jakarta.validation.constraints.Min;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal;
 
 import java.util.Locale;
 import org.springframework.beans.TypeMismatchException;
@@ -14,9 +14,9 @@ import org.springframework.util.PlaceholderResolutionException;
  * @param detail never quotes a text
  * @param passing whether the cause may go away without a change of any entry
  */
-record Hold(Reason reason, String detail, boolean passing) {
+public record RefreshFailure(Reason reason, String detail, boolean passing) {
 
-    enum Reason {
+    public enum Reason {
         /** The text cannot be parsed. */
         MALFORMED,
         /** An import, a bean or a listener has failed with the text. */
@@ -28,13 +28,13 @@ record Hold(Reason reason, String detail, boolean passing) {
         /** The registry refuses the subscription. */
         DENIED;
 
-        String label() {
+        public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /** The messages of binding and conversion quote values, so this keeps only names. */
-    static Hold rejected(Throwable failure, boolean mayPass) {
+    public static RefreshFailure rejected(Throwable failure, boolean mayPass) {
         StringBuilder detail = new StringBuilder(
                 NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName());
         boolean badValue = false;
@@ -53,7 +53,7 @@ record Hold(Reason reason, String detail, boolean passing) {
                     || cause instanceof TypeMismatchException
                     || cause instanceof PlaceholderResolutionException;
         }
-        return new Hold(Reason.REJECTED, detail.toString(), mayPass && !badValue);
+        return new RefreshFailure(Reason.REJECTED, detail.toString(), mayPass && !badValue);
     }
 
     @Override

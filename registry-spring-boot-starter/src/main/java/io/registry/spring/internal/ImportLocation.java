@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal;
 
 import io.registry.api.model.ServiceKey;
 import java.util.HashMap;
@@ -13,16 +13,16 @@ import org.springframework.boot.context.config.ConfigDataLocation;
  * @param refresh whether the application follows changes
  * @param profileSpecific whether it was derived from another location for a profile
  */
-record ImportLocation(String dataId, String group, boolean refresh, boolean optional, boolean profileSpecific) {
+public record ImportLocation(String dataId, String group, boolean refresh, boolean optional, boolean profileSpecific) {
 
-    static final String PREFIX = "registry:";
+    public static final String PREFIX = "registry:";
 
     private static final Pattern DATA_ID = Pattern.compile("[\\w.:-]{1,256}");
     private static final Pattern GROUP = Pattern.compile("[\\w.:-]{1,128}");
     private static final String CHARACTERS = " letters, digits, -, _, : and .";
 
     /** Throws {@link IllegalArgumentException} if a name or an option is invalid. */
-    static ImportLocation parse(ConfigDataLocation location) {
+    public static ImportLocation parse(ConfigDataLocation location) {
         String[] parts = location.getNonPrefixedValue(PREFIX).strip().split("\\?", 2);
         String dataId = parts[0];
         if (!DATA_ID.matcher(dataId).matches()) {
@@ -67,7 +67,7 @@ record ImportLocation(String dataId, String group, boolean refresh, boolean opti
      *
      * @param extension the end of the data id that stays behind the profile, with its dot; or empty
      */
-    Optional<ImportLocation> ofProfile(String profile, String extension) {
+    public Optional<ImportLocation> ofProfile(String profile, String extension) {
         String name = dataId.substring(0, dataId.length() - extension.length()) + "-" + profile + extension;
         return DATA_ID.matcher(name).matches()
                 ? Optional.of(new ImportLocation(name, group, refresh, true, true))
@@ -75,7 +75,7 @@ record ImportLocation(String dataId, String group, boolean refresh, boolean opti
     }
 
     /** Names the entry in messages and as a property source. */
-    String name() {
+    public String name() {
         return PREFIX + group + "/" + dataId;
     }
 }

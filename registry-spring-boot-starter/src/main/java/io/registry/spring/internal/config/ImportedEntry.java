@@ -1,6 +1,7 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
-import io.registry.spring.EntryText.Document;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.config.EntryText.Document;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +16,14 @@ import org.springframework.core.env.PropertySource;
  *
  * <p><b>Threading</b>: any thread reads; one thread at a time changes the state.
  */
-final class ImportedEntry extends ConfigDataResource {
+public final class ImportedEntry extends ConfigDataResource {
 
     /**
      * A text with its options.
      *
      * @param sources one for each document, from the lowest precedence to the highest
      */
-    record State(EntryText text, List<Source> sources, boolean required, boolean followed) {}
+    public record State(EntryText text, List<Source> sources, boolean required, boolean followed) {}
 
     private final ImportLocation location;
     private volatile State state;
@@ -53,7 +54,7 @@ final class ImportedEntry extends ConfigDataResource {
         state = new State(text, sources(location, text), state.required, state.followed);
     }
 
-    State state() {
+    public State state() {
         return state;
     }
 
@@ -61,11 +62,11 @@ final class ImportedEntry extends ConfigDataResource {
         state = earlier;
     }
 
-    ImportLocation location() {
+    public ImportLocation location() {
         return location;
     }
 
-    EntryText text() {
+    public EntryText text() {
         return state.text;
     }
 
@@ -75,7 +76,7 @@ final class ImportedEntry extends ConfigDataResource {
     }
 
     /** One document. It never changes, because Spring Boot caches the names of a source while beans are bound. */
-    static final class Source extends EnumerablePropertySource<Document> implements OriginLookup<String> {
+    public static final class Source extends EnumerablePropertySource<Document> implements OriginLookup<String> {
 
         private static final String NUMBERED = " (document #";
 
@@ -84,7 +85,7 @@ final class ImportedEntry extends ConfigDataResource {
         }
 
         /** Goes by the name, since another library may have wrapped the source. */
-        static boolean isDocument(PropertySource<?> source) {
+        public static boolean isDocument(PropertySource<?> source) {
             return source.getName().startsWith(ImportLocation.PREFIX);
         }
 

@@ -1,6 +1,8 @@
-package io.registry.spring;
+package io.registry.spring.internal.refresh;
 
-import io.registry.spring.PropertyValues.Changes;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.PropertyValues.Changes;
+import io.registry.spring.internal.RefreshFailure;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -286,7 +288,7 @@ final class StagingScope extends RefreshScope {
                     log.error(
                             "failure while replacing {}: {}",
                             name,
-                            Hold.rejected(e, false).detail());
+                            RefreshFailure.rejected(e, false).detail());
                 }
                 // A stale one must not wait for a later refresh.
                 if (ready.remove(name, instance)) {

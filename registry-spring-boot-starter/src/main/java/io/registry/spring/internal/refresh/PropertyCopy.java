@@ -1,6 +1,7 @@
-package io.registry.spring;
+package io.registry.spring.internal.refresh;
 
-import io.registry.spring.PropertyValues.Changes;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.PropertyValues.Changes;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

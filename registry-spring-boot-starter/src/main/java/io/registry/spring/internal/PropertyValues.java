@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ import org.springframework.util.ObjectUtils;
  *
  * <p><b>Threading</b>: one thread adds sources; any may read afterwards.
  */
-final class PropertyValues {
+public final class PropertyValues {
 
     private static final String UNREADABLE = "\0unreadable";
 
@@ -41,10 +41,10 @@ final class PropertyValues {
      * @param keys the properties with another value, as they are spelled
      * @param names the same for comparing, and the maps whose keys have another order
      */
-    record Changes(Set<String> keys, Set<ConfigurationPropertyName> names) {
+    public record Changes(Set<String> keys, Set<ConfigurationPropertyName> names) {
 
         /** Whether a property, or what is bound below it, may have another value. */
-        boolean affect(ConfigurationPropertyName name) {
+        public boolean affect(ConfigurationPropertyName name) {
             return names.stream().anyMatch(changed -> name.equals(changed) || name.isAncestorOf(changed));
         }
     }
@@ -55,18 +55,18 @@ final class PropertyValues {
     private PropertyValues() {}
 
     /** Reads sources, from the highest precedence to the lowest. */
-    static PropertyValues of(Iterable<PropertySource<?>> sources) {
+    public static PropertyValues of(Iterable<PropertySource<?>> sources) {
         PropertyValues all = new PropertyValues();
         sources.forEach(all::add);
         return all;
     }
 
-    static ConfigurationPropertyName name(String key) {
+    public static ConfigurationPropertyName name(String key) {
         return ConfigurationPropertyName.adapt(key, '.');
     }
 
     /** Adds a source below the others. */
-    void add(PropertySource<?> source) {
+    public void add(PropertySource<?> source) {
         if (source instanceof CompositePropertySource composite) {
             composite.getPropertySources().forEach(this::add);
         } else if (source instanceof EnumerablePropertySource<?> listed) {
@@ -94,16 +94,16 @@ final class PropertyValues {
     }
 
     /** Whether the source that decides a key throws when it is asked for it. */
-    boolean isUnreadable(String key) {
+    public boolean isUnreadable(String key) {
         return UNREADABLE.equals(byName.get(name(key)));
     }
 
-    boolean anyStartsWith(String prefix) {
+    public boolean anyStartsWith(String prefix) {
         return values.values().stream().anyMatch(value -> value.text.startsWith(prefix));
     }
 
     /** Returns a resolver that leaves those such as <code>${random.int}</code>, which would differ each time. */
-    Placeholders placeholders() {
+    public Placeholders placeholders() {
         return new Placeholders(key -> {
             // Spring Boot takes a name in canonical form from the first source that has it in any spelling.
             Value exact = ConfigurationPropertyName.isValid(key) ? null : values.get(key);
@@ -112,7 +112,7 @@ final class PropertyValues {
     }
 
     /** Throws {@link Placeholders.LimitException} if Spring must not be given these values. */
-    void checkPlaceholders() {
+    public void checkPlaceholders() {
         var unused = resolved();
     }
 
@@ -124,7 +124,7 @@ final class PropertyValues {
         return resolved;
     }
 
-    Changes since(PropertyValues before) {
+    public Changes since(PropertyValues before) {
         Map<String, Value> oldValues = before.resolved();
         Map<String, Value> newValues = resolved();
         Set<String> keys = new TreeSet<>();

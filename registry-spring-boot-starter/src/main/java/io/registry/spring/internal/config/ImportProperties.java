@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;

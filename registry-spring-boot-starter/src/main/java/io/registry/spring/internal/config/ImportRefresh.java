@@ -1,8 +1,14 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
 import io.registry.api.model.Config;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.MalformedEntryException;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.RefreshFailure;
+import io.registry.spring.internal.Timers;
+import io.registry.spring.internal.refresh.BeanRefresh;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +39,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
  *
  * <p><b>Threading</b>: all state belongs to a thread of its own.
  */
-final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
+public final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
 
     private static final Logger log = LoggerFactory.getLogger(ImportRefresh.class);
 
@@ -71,7 +77,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     }
 
     /** Called before the context has any bean. */
-    static void attach(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
+    public static void attach(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
         imports.log();
         PropertyValues.of(context.getEnvironment().getPropertySources()).checkPlaceholders();
         imports.checkSettings(context.getEnvironment());
@@ -161,7 +167,9 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
             updateStatus();
             scheduleRetry();
         } catch (RuntimeException e) {
-            report("cannot follow the imported entries", Hold.rejected(e, false).detail());
+            report(
+                    "cannot follow the imported entries",
+                    RefreshFailure.rejected(e, false).detail());
         } finally {
             changing.unlock();
         }
@@ -191,7 +199,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
         choice.forEach(each -> texts.put(each.entry, each.wanted));
         List<ImportedEntry> before =
                 imports.entries().stream().filter(sources::isImported).toList();
-        Hold hold = change.attempt(texts).orElse(null);
+        RefreshFailure hold = change.attempt(texts).orElse(null);
         choice.forEach(each -> each.rejection = hold);
         if (hold != null) {
             return false;
@@ -240,7 +248,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
     }
 
     private void updateStatus() {
-        Map<ImportLocation, Optional<Hold>> entries = new HashMap<>();
+        Map<ImportLocation, Optional<RefreshFailure>> entries = new HashMap<>();
         followers.values().stream()
                 .filter(each -> sources.isImported(each.entry))
                 .forEach(each -> entries.put(each.entry.location(), each.hold()));
@@ -280,10 +288,10 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
         /** The last well-formed state. */
         private EntryText wanted;
 
-        private @Nullable Hold malformed;
-        private @Nullable Hold rejection;
-        private @Nullable Hold denial;
-        private @Nullable Hold reported;
+        private @Nullable RefreshFailure malformed;
+        private @Nullable RefreshFailure rejection;
+        private @Nullable RefreshFailure denial;
+        private @Nullable RefreshFailure reported;
         private boolean ended;
 
         Follower(ImportedEntry entry) {
@@ -303,7 +311,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
 
         private void subscribed(@Nullable Throwable failure) {
             if (failure instanceof RegistryException known && !known.isRetryable()) {
-                denial = new Hold(Hold.Reason.DENIED, String.valueOf(known.getMessage()), true);
+                denial = new RefreshFailure(RefreshFailure.Reason.DENIED, String.valueOf(known.getMessage()), true);
                 var unused = thread.schedule(this::subscribe, SUBSCRIBE_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
             } else {
                 denial = null;
@@ -346,21 +354,24 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
             return wanted.isAbsent() && entry.state().required();
         }
 
-        Optional<Hold> hold() {
+        Optional<RefreshFailure> hold() {
             if (denial != null || malformed != null) {
                 return Optional.ofNullable(denial != null ? denial : malformed);
             }
             if (isDeleted()) {
-                return Optional.of(new Hold(
-                        Hold.Reason.DELETED, "it was deleted, and the next start will fail without it", false));
+                return Optional.of(new RefreshFailure(
+                        RefreshFailure.Reason.DELETED,
+                        "it was deleted, and the next start will fail without it",
+                        false));
             }
             return isWaiting() ? Optional.ofNullable(rejection) : Optional.empty();
         }
 
         void reportHold() {
-            Hold hold = ended || !sources.isImported(entry) ? null : hold().orElse(null);
+            RefreshFailure hold = ended || !sources.isImported(entry) ? null : hold().orElse(null);
             if (hold != null && !hold.equals(reported)) {
-                String effect = hold.reason() == Hold.Reason.DENIED ? "cannot follow " : "keeping the old values of ";
+                String effect =
+                        hold.reason() == RefreshFailure.Reason.DENIED ? "cannot follow " : "keeping the old values of ";
                 report(effect + entry, hold.detail());
             }
             reported = hold;
@@ -380,7 +391,7 @@ final class ImportRefresh implements ApplicationListener<ApplicationEvent> {
                 wanted = imports.parser().parse(entry.location(), now);
                 malformed = null;
             } catch (MalformedEntryException e) {
-                malformed = new Hold(Hold.Reason.MALFORMED, String.valueOf(e.getMessage()), false);
+                malformed = new RefreshFailure(RefreshFailure.Reason.MALFORMED, String.valueOf(e.getMessage()), false);
             }
             rejection = null;
             reported = null;

@@ -1,6 +1,8 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
-import io.registry.spring.ImportedEntry.Source;
+import io.registry.spring.internal.Placeholders;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.config.ImportedEntry.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

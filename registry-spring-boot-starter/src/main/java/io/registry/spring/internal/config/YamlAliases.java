@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import java.io.StringReader;
 import java.util.ArrayDeque;
@@ -15,7 +15,7 @@ import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.ScalarEvent;
 
 /** Spring expands YAML aliases without a limit, so a few lines could fill the heap. Needs snakeyaml. */
-final class YamlAliases {
+public final class YamlAliases {
 
     static final int NODES_MAX = 100_000;
 
@@ -27,7 +27,7 @@ final class YamlAliases {
     private YamlAliases() {}
 
     /** Whether the aliases of a text stand for more than {@link #NODES_MAX} nodes. Throws if it is no YAML. */
-    static boolean expandTooFar(String yaml) {
+    public static boolean expandTooFar(String yaml) {
         LoaderOptions options = new LoaderOptions();
         options.setCodePointLimit(Integer.MAX_VALUE);
         Map<String, Long> sizes = new HashMap<>();

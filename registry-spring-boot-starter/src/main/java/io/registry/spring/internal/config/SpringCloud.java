@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import org.springframework.util.ClassUtils;
 

@@ -1,6 +1,6 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
-import io.registry.spring.ImportedEntry.Source;
+import io.registry.spring.internal.config.ImportedEntry.Source;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,12 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import io.registry.api.model.Config;
 import io.registry.api.text.SavedText;
-import io.registry.spring.EntryText.Document;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.MalformedEntryException;
+import io.registry.spring.internal.Placeholders;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.config.EntryText.Document;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -38,7 +42,7 @@ import org.springframework.util.StringUtils;
  *
  * <p><b>Threading</b>: any thread.
  */
-final class EntryParser {
+public final class EntryParser {
 
     private static final String JSON = "json";
     private static final String YAML = "yaml";
@@ -59,7 +63,7 @@ final class EntryParser {
 
     private final Map<String, PropertySourceLoader> loaders = new LinkedHashMap<>();
 
-    EntryParser(@Nullable ClassLoader classes) {
+    public EntryParser(@Nullable ClassLoader classes) {
         for (PropertySourceLoader loader : SpringFactoriesLoader.loadFactories(PropertySourceLoader.class, classes)) {
             for (String extension : loader.getFileExtensions()) {
                 loaders.putIfAbsent(extension.toLowerCase(Locale.ROOT), loader);
@@ -73,13 +77,13 @@ final class EntryParser {
     }
 
     /** Returns the extension of a data id with its dot, if it names a format; else an empty string. */
-    String extension(String dataId) {
+    public String extension(String dataId) {
         String extension = Objects.requireNonNullElse(StringUtils.getFilenameExtension(dataId), "");
         return loaders.containsKey(extension.toLowerCase(Locale.ROOT)) ? "." + extension : "";
     }
 
     /** Throws {@link MalformedEntryException} if the text cannot be used. */
-    EntryText parse(ImportLocation location, Optional<Config> state) {
+    public EntryText parse(ImportLocation location, Optional<Config> state) {
         if (state.isEmpty()) {
             return EntryText.ABSENT;
         }

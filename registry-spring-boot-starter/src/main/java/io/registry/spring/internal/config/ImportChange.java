@@ -1,6 +1,9 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
-import io.registry.spring.PropertyValues.Changes;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.PropertyValues.Changes;
+import io.registry.spring.internal.RefreshFailure;
+import io.registry.spring.internal.refresh.BeanRefresh;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -55,15 +58,15 @@ final class ImportChange {
     }
 
     /** Returns why the application keeps its old texts; nothing if it has the new ones. */
-    Optional<Hold> attempt(Map<ImportedEntry, EntryText> texts) {
+    Optional<RefreshFailure> attempt(Map<ImportedEntry, EntryText> texts) {
         Map<ImportedEntry, ImportedEntry.State> old = new HashMap<>();
         imports.entries().forEach(entry -> old.put(entry, entry.state()));
         texts.forEach(ImportedEntry::take);
-        Optional<Hold> hold;
+        Optional<RefreshFailure> hold;
         try {
             hold = apply(texts.keySet(), old.values());
         } catch (RuntimeException | Error e) {
-            hold = Optional.of(Hold.rejected(e, true));
+            hold = Optional.of(RefreshFailure.rejected(e, true));
         }
         if (hold.isPresent()) {
             old.forEach(ImportedEntry::restore);
@@ -71,29 +74,33 @@ final class ImportChange {
         return hold;
     }
 
-    private Optional<Hold> apply(Set<ImportedEntry> changed, Collection<ImportedEntry.State> old) {
+    private Optional<RefreshFailure> apply(Set<ImportedEntry> changed, Collection<ImportedEntry.State> old) {
         List<PropertySource<?>> before = sources.current();
         List<PropertySource<?>> after = sources.compute(before, changed);
         if (old.stream()
                 .flatMap(state -> state.sources().stream())
                 .anyMatch(document -> ImportSources.unwraps(document, before, after))) {
-            return Optional.of(new Hold(
-                    Hold.Reason.REJECTED, "another library rewrites imported values, which needs a restart", false));
+            return Optional.of(new RefreshFailure(
+                    RefreshFailure.Reason.REJECTED,
+                    "another library rewrites imported values, which needs a restart",
+                    false));
         }
         PropertyValues oldValues = PropertyValues.of(before);
         PropertyValues newValues = PropertyValues.of(after);
         Changes changes = newValues.since(oldValues);
         if (changes.keys().stream().anyMatch(key -> key.startsWith("spring.profiles."))) {
-            return Optional.of(new Hold(Hold.Reason.PROFILES, "spring.profiles.* changes only with a restart", false));
+            return Optional.of(new RefreshFailure(
+                    RefreshFailure.Reason.PROFILES, "spring.profiles.* changes only with a restart", false));
         }
         if (changes.keys().stream().anyMatch(key -> key.startsWith(Jasypt.SETTINGS))) {
-            return Optional.of(
-                    new Hold(Hold.Reason.REJECTED, Jasypt.SETTINGS + "* changes only with a restart", false));
+            return Optional.of(new RefreshFailure(
+                    RefreshFailure.Reason.REJECTED, Jasypt.SETTINGS + "* changes only with a restart", false));
         }
         Optional<String> unreadable =
                 changes.keys().stream().filter(newValues::isUnreadable).findFirst();
         if (unreadable.isPresent()) {
-            return Optional.of(new Hold(Hold.Reason.REJECTED, "cannot read or decrypt " + unreadable.get(), true));
+            return Optional.of(new RefreshFailure(
+                    RefreshFailure.Reason.REJECTED, "cannot read or decrypt " + unreadable.get(), true));
         }
         Runnable forth = () -> environments.install(before, after);
         Runnable back = () -> environments.install(after, before);
@@ -108,7 +115,7 @@ final class ImportChange {
         } catch (RuntimeException | Error e) {
             takeBack(refresh, changes, back);
             // Each new attempt would show the values to callers again.
-            return Optional.of(Hold.rejected(e, false));
+            return Optional.of(RefreshFailure.rejected(e, false));
         }
         if (atStart == null) {
             atStart = oldValues;
@@ -128,7 +135,7 @@ final class ImportChange {
         } catch (RuntimeException | Error e) {
             log.error(
                     "cannot refresh the beans with the old values: {}",
-                    Hold.rejected(e, false).detail());
+                    RefreshFailure.rejected(e, false).detail());
         }
     }
 }

@@ -1,6 +1,8 @@
-package io.registry.spring;
+package io.registry.spring.internal.refresh;
 
-import io.registry.spring.PropertyValues.Changes;
+import io.registry.spring.internal.PropertyValues;
+import io.registry.spring.internal.PropertyValues.Changes;
+import io.registry.spring.internal.RefreshFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -64,7 +66,7 @@ final class PropertiesBeans {
                 log.error(
                         "cannot bind {} to its old values: {}",
                         bean.name,
-                        Hold.rejected(e, false).detail());
+                        RefreshFailure.rejected(e, false).detail());
             }
         }
     }
@@ -198,7 +200,7 @@ final class PropertiesBeans {
                     log.warn(
                             "cannot close the copy of {}: {}",
                             name,
-                            Hold.rejected(e, false).detail());
+                            RefreshFailure.rejected(e, false).detail());
                 }
             }
         }

@@ -1,9 +1,11 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import io.registry.api.ConfigService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Config;
 import io.registry.client.ConfigFactory;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.MalformedEntryException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,7 @@ import org.springframework.core.env.Environment;
  *
  * <p><b>Threading</b>: the starting thread, and then one refresh at a time, add entries. Any thread may close.
  */
-final class Imports implements AutoCloseable {
+public final class Imports implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Imports.class);
 
@@ -40,6 +43,10 @@ final class Imports implements AutoCloseable {
     /** Those that have no effect on imports. */
     private static final Pattern IRRELEVANT = Pattern.compile("naming.*|project\\.name");
 
+    /** The client that some settings ask for. {@code source} says where it reads. */
+    public record Client(String source, Properties properties) {}
+
+    private final Function<Binder, Optional<Client>> clients;
     private final EntryParser parser;
     private final Duration timeout;
     private final String source;
@@ -59,27 +66,25 @@ final class Imports implements AutoCloseable {
     /**
      * Creates imports that have read nothing.
      *
-     * @param client empty to import nothing
+     * @param clients reads the settings; it returns nothing to import nothing
      */
-    Imports(Optional<ClientSettings> client, Binder settings, EntryParser parser) {
+    public Imports(Function<Binder, Optional<Client>> clients, Binder settings, EntryParser parser) {
+        Optional<Client> client = clients.apply(settings);
+        this.clients = clients;
         this.parser = parser;
         this.timeout = settings.bindOrCreate(ImportProperties.PREFIX, ImportProperties.class)
                 .timeout();
-        this.source = client.map(Imports::source).orElse(DISABLED);
-        this.properties = client.map(ClientSettings::properties).orElseGet(Properties::new);
+        this.source = client.map(Client::source).orElse(DISABLED);
+        this.properties = client.map(Client::properties).orElseGet(Properties::new);
         this.service = client.isPresent() ? ConfigFactory.createConfigService(properties) : null;
     }
 
-    private static String source(ClientSettings client) {
-        return "namespace " + client.namespace() + " at " + client.servers();
-    }
-
     /** Says where the entries come from. */
-    String source() {
+    public String source() {
         return source;
     }
 
-    boolean isEnabled() {
+    public boolean isEnabled() {
         return service != null;
     }
 
@@ -87,7 +92,7 @@ final class Imports implements AutoCloseable {
         return Objects.requireNonNull(service, DISABLED);
     }
 
-    EntryParser parser() {
+    public EntryParser parser() {
         return parser;
     }
 
@@ -96,7 +101,7 @@ final class Imports implements AutoCloseable {
      *
      * @param dispensable whether the application may start without an entry that cannot be read
      */
-    ImportedEntry entry(ImportLocation location, boolean dispensable) {
+    public ImportedEntry entry(ImportLocation location, boolean dispensable) {
         ImportedEntry entry = entries.get(location.name());
         if (entry == null) {
             entry = new ImportedEntry(location, isEnabled() ? read(location, dispensable) : EntryText.ABSENT);
@@ -186,7 +191,7 @@ final class Imports implements AutoCloseable {
     }
 
     /** Ends the imports of Spring Cloud's bootstrap file, once they are read. */
-    void endUnfollowed() {
+    public void endUnfollowed() {
         log();
         log.warn(
                 "changes of {} arrive only with /actuator/refresh, since Spring Cloud's bootstrap file imports them"
@@ -197,12 +202,12 @@ final class Imports implements AutoCloseable {
 
     /** Fails if the final settings ask for another connection than the one that the entries came over. */
     void checkSettings(Environment environment) {
-        Optional<ClientSettings> client = ClientSettings.bind(Binder.get(environment));
-        String settled = client.map(Imports::source).orElse(DISABLED);
+        Optional<Client> client = clients.apply(Binder.get(environment));
+        String settled = client.map(Client::source).orElse(DISABLED);
         if (!settled.equals(source)) {
             throw tooLate(settled + ", but spring.config.import has used " + source);
         }
-        Properties wanted = client.map(ClientSettings::properties).orElseGet(Properties::new);
+        Properties wanted = client.map(Client::properties).orElseGet(Properties::new);
         List<String> differing = Stream.of(wanted, properties)
                 .flatMap(each -> each.stringPropertyNames().stream())
                 .filter(name -> !Objects.equals(wanted.get(name), properties.get(name)))

@@ -1,15 +1,15 @@
-package io.registry.spring;
+package io.registry.spring.internal;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /** Creates the starter's threads. */
-final class Timers {
+public final class Timers {
 
     private Timers() {}
 
     /** Returns an executor with one daemon thread, which starts on first use. It drops tasks after its shutdown. */
-    static ScheduledThreadPoolExecutor named(String name) {
+    public static ScheduledThreadPoolExecutor named(String name) {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
                 1,
                 task -> {

@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -23,7 +23,7 @@ import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.ReflectionUtils;
 
 /** Has Spring Boot load an application's files and imports as at a start, into a scratch environment. */
-final class ApplicationFiles {
+public final class ApplicationFiles {
 
     private static final Logger log = LoggerFactory.getLogger(ApplicationFiles.class);
 
@@ -33,7 +33,7 @@ final class ApplicationFiles {
     private final Object bootstrap;
 
     /** Called while the environment has only what precedes the files, such as arguments and variables. */
-    ApplicationFiles(ConfigurableEnvironment environment, ResourceLoader resources, Object bootstrap) {
+    public ApplicationFiles(ConfigurableEnvironment environment, ResourceLoader resources, Object bootstrap) {
         this.given = environment.getPropertySources().stream()
                 .filter(source -> !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source))
                 .toList();
@@ -48,7 +48,7 @@ final class ApplicationFiles {
      *
      * @return nothing if the files cannot be loaded without the entries
      */
-    Optional<Binder> preview(Set<String> additionalProfiles) {
+    public Optional<Binder> preview(Set<String> additionalProfiles) {
         ConfigurableEnvironment scratch = scratch(environment);
         MutablePropertySources sources = scratch.getPropertySources();
         PropertySource<?> disabled = new MapPropertySource("preview", Map.of("registry.client.enabled", false));

@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal;
 
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ import org.springframework.util.PropertyPlaceholderHelper;
  *
  * <p><b>Threading</b>: one thread.
  */
-final class Placeholders {
+public final class Placeholders {
 
     private static final int LOOKUPS_MAX = 100_000;
     private static final int CHARACTERS_MAX = 10_000_000;
@@ -19,7 +19,7 @@ final class Placeholders {
     private static final PropertyPlaceholderHelper SPRING = new PropertyPlaceholderHelper("${", "}", ":", '\\', true);
 
     /** Its message quotes no value. */
-    static final class LimitException extends RuntimeException {
+    public static final class LimitException extends RuntimeException {
         private LimitException(String key) {
             super(
                     "placeholders that expand too far at %s (expected: at most %s with %s characters in all, nested %s deep)"
@@ -36,7 +36,7 @@ final class Placeholders {
     }
 
     /** Leaves unknown placeholders as they are. Throws {@link LimitException}, which names the key. */
-    String resolve(String key, String text) {
+    public String resolve(String key, String text) {
         checkNesting(key, text);
         try {
             return SPRING.replacePlaceholders(text, name -> lookUp(key, name));

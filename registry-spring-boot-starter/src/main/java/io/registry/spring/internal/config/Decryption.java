@@ -1,5 +1,6 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
+import io.registry.spring.internal.PropertyValues;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

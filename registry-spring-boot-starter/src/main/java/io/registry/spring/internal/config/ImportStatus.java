@@ -1,6 +1,8 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import io.registry.api.ConfigService;
+import io.registry.spring.internal.ImportLocation;
+import io.registry.spring.internal.RefreshFailure;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,47 +17,47 @@ import java.util.function.Consumer;
  *
  * <p><b>Threading</b>: any thread reads, and does not contact the registry.
  */
-final class ImportStatus {
+public final class ImportStatus {
 
-    static final String HELD_BACK = "heldBack";
+    public static final String HELD_BACK = "heldBack";
 
     private final ConfigService service;
     private final List<Consumer<Set<ImportLocation>>> watchers = new CopyOnWriteArrayList<>();
 
-    private volatile Map<ImportLocation, Optional<Hold>> followed = Map.of();
+    private volatile Map<ImportLocation, Optional<RefreshFailure>> followed = Map.of();
     private volatile List<String> restartNeeded = List.of();
 
     ImportStatus(ConfigService service) {
         this.service = service;
     }
 
-    synchronized void update(Map<ImportLocation, Optional<Hold>> entries, List<String> outdatedBeans) {
+    synchronized void update(Map<ImportLocation, Optional<RefreshFailure>> entries, List<String> outdatedBeans) {
         followed = Map.copyOf(entries);
         restartNeeded = List.copyOf(outdatedBeans);
         watchers.forEach(watcher -> watcher.accept(followed.keySet()));
     }
 
     /** Passes on the followed entries, now and after each change. */
-    synchronized void watch(Consumer<Set<ImportLocation>> watcher) {
+    public synchronized void watch(Consumer<Set<ImportLocation>> watcher) {
         watchers.add(watcher);
         watcher.accept(followed.keySet());
     }
 
-    Optional<Hold> hold(ImportLocation entry) {
+    public Optional<RefreshFailure> hold(ImportLocation entry) {
         // A listener does not hear that a permission was revoked.
         String refusal = service.status().refused().get("configuration " + entry.group() + "/" + entry.dataId());
         return refusal != null
-                ? Optional.of(new Hold(Hold.Reason.DENIED, refusal, true))
+                ? Optional.of(new RefreshFailure(RefreshFailure.Reason.DENIED, refusal, true))
                 : followed.getOrDefault(entry, Optional.empty());
     }
 
     /** Returns the beans that cannot be refreshed, and whose properties have changed since the start. */
-    List<String> restartNeeded() {
+    public List<String> restartNeeded() {
         return restartNeeded;
     }
 
     /** Returns the details for the health; none if all is current. */
-    Map<String, Object> details() {
+    public Map<String, Object> details() {
         Map<String, String> held = new TreeMap<>();
         followed.keySet().forEach(entry -> hold(entry).ifPresent(hold -> held.put(entry.name(), hold.toString())));
         Map<String, Object> details = new LinkedHashMap<>();

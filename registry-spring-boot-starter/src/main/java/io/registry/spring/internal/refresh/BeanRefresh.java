@@ -1,6 +1,7 @@
-package io.registry.spring;
+package io.registry.spring.internal.refresh;
 
-import io.registry.spring.PropertyValues.Changes;
+import io.registry.spring.internal.PropertyValues.Changes;
+import io.registry.spring.internal.RefreshFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  *
  * <p><b>Threading</b>: one change at a time.
  */
-final class BeanRefresh {
+public final class BeanRefresh {
 
     private static final Logger log = LoggerFactory.getLogger(BeanRefresh.class);
 
@@ -40,7 +41,7 @@ final class BeanRefresh {
     }
 
     /** Called before the beans are created. Returns null if the application has disabled refreshing. */
-    static @Nullable BeanRefresh install(ConfigurableApplicationContext context) {
+    public static @Nullable BeanRefresh install(ConfigurableApplicationContext context) {
         if (!(context.getBeanFactory().getRegisteredScope(StagingScope.NAME) instanceof RefreshScope original)) {
             return null;
         }
@@ -50,12 +51,12 @@ final class BeanRefresh {
     }
 
     /** Whether an event of the context comes from Spring Cloud's own refresh. */
-    static boolean isRefresh(ApplicationEvent event) {
+    public static boolean isRefresh(ApplicationEvent event) {
         return event instanceof EnvironmentChangeEvent;
     }
 
     /** The methods of Spring Cloud's refresher are synchronized. */
-    Object monitor() {
+    public Object monitor() {
         ContextRefresher refresher =
                 context.getBeanProvider(ContextRefresher.class).getIfUnique();
         return refresher == null ? this : refresher;
@@ -67,7 +68,7 @@ final class BeanRefresh {
      * <p>Whatever can be tried aside is tried first. Only a scoped bean that is made of a properties bean has to wait
      * until that has its new values.
      */
-    void run(Changes changes, Runnable forth, Runnable back) {
+    public void run(Changes changes, Runnable forth, Runnable back) {
         List<PropertiesBeans.Update> applied = new ArrayList<>();
         StagingScope.Stage stage = scope.open(changes);
         try {
@@ -100,12 +101,12 @@ final class BeanRefresh {
             log.error(
                     "cannot give {} its old values: {}",
                     update.name(),
-                    Hold.rejected(e, false).detail());
+                    RefreshFailure.rejected(e, false).detail());
         }
     }
 
     /** Tells the listeners, such as those that set log levels or rebuild a gateway's routes. Throws if one does. */
-    void announce(Changes changes) {
+    public void announce(Changes changes) {
         changes.keys().stream()
                 .filter(key ->
                         key.startsWith(LEVEL) && !context.getEnvironment().containsProperty(key))
@@ -122,7 +123,7 @@ final class BeanRefresh {
     }
 
     /** Returns the properties beans that the changes affect, but that cannot be refreshed. */
-    List<String> fixedBeans(Changes changes) {
+    public List<String> fixedBeans(Changes changes) {
         return properties.fixed(changes);
     }
 }

@@ -1,4 +1,4 @@
-package io.registry.spring;
+package io.registry.spring.internal.config;
 
 import io.registry.api.model.Config;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.springframework.core.env.PropertySource;
  * @param config null if the entry does not exist
  * @param documents at least one, and the first has no condition
  */
-record EntryText(@Nullable Config config, List<Document> documents) {
+public record EntryText(@Nullable Config config, List<Document> documents) {
 
     static final EntryText ABSENT = new EntryText(null, List.of(Document.EMPTY));
 
@@ -27,7 +27,7 @@ record EntryText(@Nullable Config config, List<Document> documents) {
      * @param profiles expressions of which one must match; none for any profile
      * @param platform null for any platform
      */
-    record Document(
+    public record Document(
             PropertySource<?> properties,
             List<String> profiles,
             @Nullable CloudPlatform platform) {
@@ -54,7 +54,7 @@ record EntryText(@Nullable Config config, List<Document> documents) {
         }
     }
 
-    boolean isAbsent() {
+    public boolean isAbsent() {
         return config == null;
     }
 
