@@ -60,6 +60,12 @@ public record Catalog(RemoteServer server) {
         return namespaces;
     }
 
+    /** Tells a created namespace from one that is only used, which this project lists too. */
+    public boolean isCreated(String namespace) throws RemoteException, InterruptedException {
+        Call call = Call.get("v3/admin/core/namespace/check").with("namespaceId", namespace);
+        return server.product() != Product.REGISTRY || server.call(call).asInt(0) == 1;
+    }
+
     /** Returns the namespaces that have instances, created or not. Nacos 3 has no such call, and gives none. */
     public Set<String> namespacesWithServices() throws RemoteException, InterruptedException {
         if (server.product() == Product.NACOS_3) {

@@ -161,6 +161,15 @@ public final class RemoteServer {
         return new RemoteServer(endpoint, product, version, caller);
     }
 
+    /** For optional calls: a denial does not ask for a password. */
+    public RemoteServer withoutPrompt() {
+        return isAnonymous() ? as(Credentials.NONE) : this;
+    }
+
+    public boolean isAnonymous() {
+        return credentials.authorization().isEmpty();
+    }
+
     public Product product() {
         return product;
     }

@@ -51,6 +51,14 @@ class ConfigCommandsTest {
         side.publish(shell.namespace(), dataId, text);
     }
 
+    private String comparing() {
+        return "comparing " + folder + " with the namespace " + shell.namespace() + "\n";
+    }
+
+    private void createNamespace(String id, String name) {
+        side.call(Call.of("POST", "v3/admin/core/namespace").with(Map.of("namespaceId", id, "namespaceName", name)));
+    }
+
     private List<String> history(String name) {
         return shell.ok("config history", name).lines().skip(1).toList();
     }
@@ -138,7 +146,7 @@ class ConfigCommandsTest {
                         .is(0)
                         .err())
                 .isEqualTo(missed);
-        assertThat(shell.run("config apply", folder).is(0).err()).isEqualTo(missed);
+        assertThat(shell.run("config apply", folder).is(0).err()).isEqualTo(comparing() + missed);
         List<String> versions = history("G/a").stream()
                 .map(line -> line.replaceFirst(" .*", ""))
                 .toList();
@@ -182,7 +190,7 @@ class ConfigCommandsTest {
             file("G/a", "applied");
             assertThat(there.run("config put G/a --text=put").is(0).err()).isEmpty();
             assertThat(there.run("config apply", folder).is(0).err())
-                    .isEqualTo("the server is too old to check the changes beforehand\n");
+                    .isEqualTo(comparing() + "the server is too old to check the changes beforehand\n");
             assertThat(there.ok("config get G/a")).isEqualTo("applied");
             assertThat(there.run("config delete G/a").is(0).err()).isEmpty();
         }
@@ -219,6 +227,57 @@ class ConfigCommandsTest {
         assertThat(pulled.resolve("SHOP/orders.yaml")).hasSameBinaryContentAs(folder.resolve("SHOP/orders.yaml"));
         assertThat(shell.ok("config apply", pulled)).isEqualTo("0 created, 0 updated, 0 deleted, 11 unchanged\n");
         assertThat(shell.ok("config list no-*")).contains("no-ending  xml");
+    }
+
+    @Test
+    void anEmptyVariableChangesNothingInTheDefaultNamespace() throws IOException {
+        side.publish("public", "kept", "x");
+        file("G/a", "x");
+        Shell undefined = shell.with("REGISTRY_CLI_NAMESPACE", "");
+
+        assertThat(List.of(
+                        undefined.run("config apply --prune --yes", folder),
+                        undefined.run("config diff", folder),
+                        undefined.run("config put G/kept --text=y"),
+                        undefined.run("config delete G/kept")))
+                .allSatisfy(ended -> assertThat(ended.is(2).err()).contains("REGISTRY_CLI_NAMESPACE: set but empty"));
+
+        assertThat(undefined.ok("config get G/kept")).isEqualTo("x");
+        assertThat(undefined.run("config apply -n", shell.namespace(), folder).is(0).err()).isEqualTo(comparing());
+    }
+
+    @Test
+    void theNameOfANamespaceIsRefusedUnlessItIsAnIdToo() throws IOException {
+        String id = "id-of-" + shell.namespace();
+        createNamespace(id, shell.namespace());
+        file("G/a", "x");
+
+        assertThat(List.of(
+                        shell.run("config apply", folder),
+                        shell.run("config diff", folder),
+                        shell.run("config pull", folder),
+                        shell.run("config put G/a --text=x"),
+                        shell.with("EDITOR", "echo x >").run("config edit G/a"),
+                        shell.run("config gray start G/a canary --percent=5 --text=x")))
+                .allSatisfy(ended -> assertThat(ended.is(2).err()).contains("(expected: its id, " + id + ")"));
+        assertThat(shell.ok("config list --json")).isEqualTo("[]\n");
+
+        publish("used", "x");
+        shell.ok("config put G/a --text=x");
+        List.of("G/a", "G/used").forEach(name -> shell.ok("config delete", name));
+        createNamespace(shell.namespace(), "another name");
+        assertThat(shell.ok("config apply", folder)).contains("1 created");
+    }
+
+    @Test
+    void anAnonymousCallerStillWritesWhereOnlyOperatorsLogIn() {
+        try (TestServer server = TestServer.start("--registry.access.clients=open")) {
+            Shell anonymous = Shell.at(server.address());
+
+            assertThat(anonymous.run("config put G/a --text=x").is(0).err())
+                    .startsWith("cannot tell whether " + anonymous.namespace() + " is the id");
+            assertThat(anonymous.run("config put G/b --text=x").is(0).err()).isEmpty();
+        }
     }
 
     @Test

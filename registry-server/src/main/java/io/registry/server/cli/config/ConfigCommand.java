@@ -31,7 +31,14 @@ abstract class ConfigCommand implements Subcommand {
         boolean off;
     }
 
-    final EntryStore store(Terminal terminal, String message) throws UsageError, IOException {
+    final EntryStore store(Terminal terminal) throws UsageError, IOException {
+        return new EntryStore(server.connect(terminal), "");
+    }
+
+    /** A change, or its review, must not fall back to the default server or namespace by accident. */
+    final EntryStore storeToChange(Terminal terminal, String message) throws UsageError, IOException {
+        server.refuseEmpty(terminal);
+        namespace.refuseEmpty(terminal);
         return new EntryStore(server.connect(terminal), message);
     }
 }

@@ -32,8 +32,8 @@ public final class EditCommand extends EntryCommand {
         if (editor.isEmpty()) {
             throw new CommandFailure("no terminal (expected: one, or a program in EDITOR; scripts use config put)");
         }
-        EntryStore store = store(terminal, message.text);
-        Entry before = store.read(key);
+        EntryStore store = storeToChange(terminal, message.text);
+        Entry before = readForWrite(terminal, store, key);
         String suffix = key.dataId()
                 .substring(Math.max(0, key.dataId().length() - SUFFIX_MAX))
                 .replace(':', '_');

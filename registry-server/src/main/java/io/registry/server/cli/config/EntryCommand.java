@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,6 +50,16 @@ public abstract class EntryCommand extends ConfigCommand {
         }
         String named = slash >= 0 ? name.substring(0, slash) : group.isEmpty() ? ServiceKey.DEFAULT_GROUP : group;
         return ConfigNames.key(namespace, named, name.substring(slash + 1));
+    }
+
+    /** Reads an entry that the command would create if it is absent. */
+    static @Nullable Entry readForWrite(Terminal terminal, EntryStore store, ConfigKey key)
+            throws IOException, InterruptedException {
+        Entry entry = store.read(key);
+        if (entry == null) {
+            NamespaceCheck.requireId(terminal, store, key.namespace());
+        }
+        return entry;
     }
 
     final int report(Terminal terminal, ConfigKey key, boolean written, String what) {
@@ -108,7 +119,7 @@ public abstract class EntryCommand extends ConfigCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            Entry entry = store(terminal, "").find(EntryStore.about("GET", EntryStore.PATH, key));
+            Entry entry = store(terminal).find(EntryStore.about("GET", EntryStore.PATH, key));
             return entry == null ? absent(terminal, key) : print(terminal, entry);
         }
     }
@@ -142,10 +153,10 @@ public abstract class EntryCommand extends ConfigCommand {
                 throw new UsageError(
                         "--type: " + type + " (expected: text, yaml, json, xml, properties, toml or html)");
             }
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Draft draft =
                     new Draft(key, content(terminal, file, text), known == null ? Map.of() : Map.of("type", known));
-            Entry before = store.read(key);
+            Entry before = readForWrite(terminal, store, key);
             if (!md5.isEmpty() && (before == null || !before.md5().equalsIgnoreCase(md5))) {
                 throw new CommandFailure(
                         "--cas: the entry " + (before == null ? "is absent" : "has the MD5 " + before.md5()));
@@ -173,7 +184,7 @@ public abstract class EntryCommand extends ConfigCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry before = store.read(key);
             if (before == null) {
                 return absent(terminal, key);
@@ -237,7 +248,7 @@ public abstract class EntryCommand extends ConfigCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry before = store.read(key);
             JsonNode past = store.server()
                     .call(EntryStore.about("GET", "v3/admin/cs/history", key).with("nid", version));

@@ -58,6 +58,11 @@ record EntryStore(RemoteServer server, String message) {
         return entries;
     }
 
+    boolean hasEntries(String namespace) throws RemoteException, InterruptedException {
+        Call call = Call.get(PATH + "/list").with(Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", "1"));
+        return server.call(call).path("totalCount").asInt(0) > 0;
+    }
+
     @Nullable
     Entry read(ConfigKey key) throws RemoteException, InterruptedException {
         return find(about("GET", PATH, key).with("consistent", true));
@@ -222,7 +227,7 @@ record EntryStore(RemoteServer server, String message) {
     }
 
     /** Silence is not retried: every address has been tried by then. */
-    private static <T> T retrying(Read<T> read) throws RemoteException, InterruptedException {
+    static <T> T retrying(Read<T> read) throws RemoteException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return read.get();

@@ -35,9 +35,10 @@ public abstract class FolderCommand extends ConfigCommand {
     SyntaxCheck syntax = new SyntaxCheck();
 
     final Plan plan(Terminal terminal, EntryStore store) throws IOException, InterruptedException {
-        Folder folder = Folder.read(directory, namespace.get(terminal));
-        folder.skipped.forEach(name -> terminal.note("skipped " + name));
         String within = namespace.get(terminal);
+        Folder folder = Folder.read(directory, within);
+        folder.skipped.forEach(name -> terminal.note("skipped " + name));
+        terminal.note("comparing " + directory + " with the namespace " + within);
         Plan plan = Plan.of(terminal, folder, store, within, prune, !syntax.off);
         if (!plan.steps().isEmpty()) {
             GrayWarnings warnings = GrayWarnings.of(terminal, () -> store.releases(within));
@@ -60,7 +61,7 @@ public abstract class FolderCommand extends ConfigCommand {
     public static final class Diff extends FolderCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            Plan plan = plan(terminal, store(terminal, ""));
+            Plan plan = plan(terminal, storeToChange(terminal, ""));
             plan.steps().stream()
                     .filter(step -> !plan.errors().containsKey(step.name()))
                     .forEach(step -> show(terminal, step));
@@ -116,7 +117,7 @@ public abstract class FolderCommand extends ConfigCommand {
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Plan plan = plan(terminal, store);
             askServer(terminal, store, plan);
             plan.requireNoErrors(terminal, NOTHING);

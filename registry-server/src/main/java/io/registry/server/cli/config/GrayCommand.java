@@ -125,7 +125,7 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             String within = namespace.get(terminal);
-            EntryStore store = store(terminal, "");
+            EntryStore store = store(terminal);
             List<Entry> releases = name.isEmpty() ? store.releases(within) : store.releases(parse(within, "", name));
             format.print(
                     terminal,
@@ -152,7 +152,7 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            Entry present = store(terminal, "").read(key, release);
+            Entry present = store(terminal).read(key, release);
             return present == null ? absent(terminal, key, release) : print(terminal, present);
         }
     }
@@ -161,7 +161,7 @@ public abstract class GrayCommand extends EntryCommand {
     public static final class Listeners extends GrayCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            return listeners(terminal, store(terminal, ""), key(terminal), null);
+            return listeners(terminal, store(terminal), key(terminal), null);
         }
     }
 
@@ -193,14 +193,14 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
             GrayRule rule = options.get(release, present);
             if (options.dryRun && text.isEmpty() && file.toString().equals("-")) {
                 return listeners(terminal, store, key, rule);
             }
             Draft draft = new Draft(key, content(terminal, file, text), Map.of());
-            Entry before = present == null ? store.read(key) : present;
+            Entry before = present == null ? readForWrite(terminal, store, key) : present;
             draft.check(before, !syntax.off, terminal);
             if (options.dryRun) {
                 return listeners(terminal, store, key, rule);
@@ -226,7 +226,7 @@ public abstract class GrayCommand extends EntryCommand {
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
             GrayRule rule = options.get(release, null);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
             if (present == null) {
                 return absent(terminal, key, release);
@@ -255,7 +255,7 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
             if (present == null) {
                 return absent(terminal, key, release);
@@ -288,7 +288,7 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            EntryStore store = store(terminal, message.text);
+            EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
             return present == null
                     ? absent(terminal, key, release)

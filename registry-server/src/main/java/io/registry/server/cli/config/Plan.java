@@ -34,6 +34,9 @@ record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
             Terminal terminal, Folder folder, EntryStore store, String namespace, boolean prune, boolean syntaxToo)
             throws IOException, InterruptedException {
         SortedMap<String, Entry> listed = store.list(namespace);
+        if (listed.isEmpty()) {
+            NamespaceCheck.requireId(terminal, store, namespace);
+        }
         List<ConfigKey> suspects = new ArrayList<>();
         Set<String> groups = new HashSet<>();
         folder.drafts.forEach((name, draft) -> {

@@ -64,7 +64,7 @@ public final class PullCommand extends ConfigCommand {
 
     private Collection<Entry> read(Terminal terminal) throws UsageError, IOException, InterruptedException {
         String id = namespace.get(terminal);
-        EntryStore store = store(terminal, "");
+        EntryStore store = store(terminal);
         SortedMap<String, Entry> entries = new ConcurrentSkipListMap<>();
         new Progress(terminal, "reading").each(store.list(id).values(), row -> {
             Entry entry = store.read(new ConfigKey(id, row.field("groupName"), row.field("dataId")));
@@ -72,6 +72,9 @@ public final class PullCommand extends ConfigCommand {
                 entries.put(entry.name(), entry);
             }
         });
+        if (entries.isEmpty()) {
+            NamespaceCheck.requireId(terminal, store, id);
+        }
         return entries.values();
     }
 

@@ -15,6 +15,10 @@ public final class NamespaceOption {
             description = "Default: $" + VARIABLE + ", or public.")
     private String namespace = "";
 
+    public void refuseEmpty(Terminal terminal) throws UsageError {
+        terminal.refuseEmpty(namespace, VARIABLE, "the id of a namespace, such as public");
+    }
+
     public String get(Terminal terminal) {
         return ConfigNames.namespace(
                 "--namespace", terminal.setting(namespace, VARIABLE, ServiceKey.DEFAULT_NAMESPACE));

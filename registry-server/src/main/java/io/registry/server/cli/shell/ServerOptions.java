@@ -117,6 +117,10 @@ public final class ServerOptions {
         return value.isEmpty() ? null : () -> "Bearer " + value;
     }
 
+    public void refuseEmpty(Terminal terminal) throws UsageError {
+        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
+    }
+
     /** With a CA file every address uses TLS, so that a forgotten scheme sends no login in the clear. */
     public List<URI> addresses(Terminal terminal) throws UsageError {
         String source = server.isEmpty() ? SERVER : "--server";

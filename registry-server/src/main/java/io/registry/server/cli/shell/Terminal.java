@@ -82,6 +82,13 @@ public record Terminal(
         return value.isEmpty() ? otherwise : value;
     }
 
+    /** Refuses a variable that is set but empty, unless its option is given. Pipelines set an undefined value so. */
+    void refuseEmpty(String option, String variable, String expected) throws UsageError {
+        if (environment.containsKey(variable) && setting(option, variable, "").isEmpty()) {
+            throw new UsageError(variable + ": set but empty (expected: " + expected + ")");
+        }
+    }
+
     /** Prints a line of the result. */
     public void print(String line) {
         out.println(Printable.line(UntrustedText.truncate(line, LINE_MAX)));

@@ -55,7 +55,7 @@ final class Namespaces {
                 pass.attempt(item, () -> settle(pass, item, namespace, ours));
             }
             for (String id : ours.keySet()) {
-                if (!(theirs.containsKey(id) && isCreated(source, id)) && isCreated(target, id)) {
+                if (!(theirs.containsKey(id) && new Catalog(source).isCreated(id)) && new Catalog(target).isCreated(id)) {
                     pass.onlyAtTarget(new Item(Item.Kind.NAMESPACE, id));
                 }
             }
@@ -71,10 +71,10 @@ final class Namespaces {
 
     private void settle(Pass pass, Item item, Namespace namespace, Map<String, Namespace> ours)
             throws IOException, InterruptedException {
-        if (isCreated(source, namespace.id())) {
+        if (new Catalog(source).isCreated(namespace.id())) {
             Map<String, String> wanted = fields(source, namespace);
             Namespace present = ours.get(namespace.id());
-            boolean exists = present != null && isCreated(target, namespace.id());
+            boolean exists = present != null && new Catalog(target).isCreated(namespace.id());
             pass.settle(
                     item,
                     wanted,
@@ -118,7 +118,7 @@ final class Namespaces {
     }
 
     void create(String id) throws RemoteException, InterruptedException {
-        if (isCreated(source, id) && !(listed(target).containsKey(id) && isCreated(target, id))) {
+        if (new Catalog(source).isCreated(id) && !(listed(target).containsKey(id) && new Catalog(target).isCreated(id))) {
             Item item = new Item(Item.Kind.NAMESPACE, id);
             Values wanted = Values.of(fields(source, Objects.requireNonNull(pending.get(id))));
             if (marks.change(item, wanted, Values.ABSENT).isCopied(item, options, false)) {
@@ -138,12 +138,6 @@ final class Namespaces {
             listed.keySet().retainAll(options.namespaces());
         }
         return listed;
-    }
-
-    /** This project also lists the namespaces that are only used. */
-    private static boolean isCreated(RemoteServer server, String id) throws RemoteException, InterruptedException {
-        return server.product() != Product.REGISTRY
-                || server.call(Call.get(V3 + "/check").with("namespaceId", id)).asInt(0) == 1;
     }
 
     private static Map<String, String> fields(RemoteServer server, Namespace namespace)

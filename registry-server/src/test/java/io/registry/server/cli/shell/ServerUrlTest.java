@@ -3,10 +3,21 @@ package io.registry.server.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerUrlTest {
+
+    @Test
+    void anEmptyVariableNamesNoServer() {
+        Terminal terminal = new Terminal(System.in, System.out, System.err, Map.of(ServerOptions.SERVER, " "), Set.of());
+
+        assertThatThrownBy(() -> new ServerOptions().refuseEmpty(terminal))
+                .hasMessageStartingWith("REGISTRY_CLI_SERVER: set but empty");
+    }
 
     @ParameterizedTest
     @CsvSource({
