@@ -17,13 +17,14 @@ public final class ArchiveLayout {
                     + "|(?:\\.DS_Store|Thumbs\\.db|desktop\\.ini)$)",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern CONFIGURATION = Pattern.compile("(?i)\\.(?:ya?ml|json|properties|xml|toml)$");
+
     /** Files of repositories and editors, and all in a hidden directory. */
     private static final Pattern COMPANION =
             Pattern.compile("(?:^|/)(?:\\.git|\\.keep$|\\.editorconfig$|\\.[^/]*+/|\\._|\\.directory$|[~#]|\\.[~#]"
-                    + "|(?:README|LICEN[CS]E|CHANGELOG|NOTICE)(?:[._-][a-z_-]{2,5})?(?:\\.(?:md|txt|adoc|rst))?$)"
+                    + "|(?:README|LICEN[CS]E|CHANGELOG|NOTICE)(?!" + CONFIGURATION.pattern() + ")"
+ + "(?:[._-][a-z_-]{2,5})?(?:\\.(?:md|txt|adoc|rst))?$)"
                     + "|(?:~|\\.(?:sw[op]|bak|orig)|:Zone\\.Identifier)$");
-
-    private static final Pattern CONFIGURATION = Pattern.compile("(?i)\\.(?:ya?ml|json|properties|xml|toml)$");
 
     /** Directories around an export; bounds the search for it. */
     private static final int WRAPPERS_MAX = 16;

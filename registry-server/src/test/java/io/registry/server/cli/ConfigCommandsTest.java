@@ -315,6 +315,63 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aReviewPassesOnlyIfItHasCompared() throws IOException {
+        file("G/.gitkeep", "");
+        for (String command : List.of("config diff --exit-zero", "config apply --prune --yes")) {
+            assertThat(shell.run(command, folder).is(2).err()).contains("no entries");
+        }
+        file("G/a.yaml", "limit: [1");
+        shell.run("-n " + shell.namespace() + " config diff --exit-zero", folder).is(2);
+        file("G/a.yaml", "limit: 1");
+
+        assertThat(shell.ok("config diff --exit-zero", folder))
+                .contains("+limit: 1")
+                .isEqualTo(shell.run("config diff", folder).is(1).out());
+    }
+
+    @Test
+    void anUnfinishedMergeIsNotApplied() throws IOException {
+        String conflict = "<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> topic\n";
+        file("G/a.properties", "b=1\n" + conflict);
+        file("G/cipher-aes-a", "\ufeff" + conflict.replace("\n", "\r\n"));
+        file("G/half", "a=2\n\n>>>>>>> topic");
+        file("G/banner", "Welcome\n=======\n>>>>>>> shop <<<<<<<\n");
+
+        assertThat(shell.run("config apply", folder).is(2).err())
+                .contains(
+                        "G/a.properties: line 2: a conflict marker",
+                        "G/cipher-aes-a: line 1: a conflict marker",
+                        "G/half: line 3: a conflict marker",
+                        "3 errors; nothing was changed");
+        assertThat(shell.ok("config apply --no-syntax-check", folder)).contains("4 created");
+
+        file(".metadata.yml", "metadata:\n- group: G\n  dataId: half\n" + conflict.replace("a=", "  desc: "));
+        assertThat(shell.run("config apply", folder).is(2).err()).contains(".metadata.yml");
+    }
+
+    @Test
+    void aReadmeIsSkippedButNoConfigurationOfASimilarName() throws IOException {
+        for (String name : List.of("readme.md", "README.zh-CN.md", "NOTICE", "NOTICE.yaml", "LICENSE.json", "a.BAK")) {
+            file("G/" + name, "{}");
+        }
+
+        assertThat(shell.ok("config apply", folder)).contains("G/NOTICE.yaml", "G/LICENSE.json", "G/a.BAK", "3 created");
+    }
+
+    @Test
+    void aConfigMapThatIsMountedAsAGroupIsApplied() throws IOException {
+        file("G/..2026_01_01_00_00_00.1/a", "mounted");
+        Files.createSymbolicLink(folder.resolve("G/..data"), Path.of("..2026_01_01_00_00_00.1"));
+        Files.createSymbolicLink(folder.resolve("G/a"), Path.of("..data/a"));
+
+        shell.ok("config apply", folder);
+
+        assertThat(shell.ok("config get G/a")).isEqualTo("mounted");
+        Files.createSymbolicLink(folder.resolve("G/env"), file("G/..data/.env", "hush"));
+        assertThat(shell.run("config diff", folder).is(2).err()).contains("G/env: a link to a hidden");
+    }
+
+    @Test
     void aLinkReachesAMountedFileButNoHiddenOne() throws IOException {
         Files.createSymbolicLink(
                 folder.resolve("G"), file("..data/G/a", "mounted").resolveSibling(""));
@@ -383,7 +440,6 @@ class ConfigCommandsTest {
     void pruningAsksAndSparesOtherGroupsAndSkippedFiles() throws IOException {
         List.of("old", "a.bak").forEach(name -> publish(name, "x"));
         shell.ok("config put H/other --text=x");
-        assertThat(shell.ok("config apply --prune --yes", folder)).contains("0 deleted");
         List<String> clutter = List.of("G/a.bak", "G/a~", "G/._a", "G/Thumbs.db", "H/.DS_Store", "README.md");
         for (String name : clutter) {
             file(name, "\0");
@@ -392,7 +448,7 @@ class ConfigCommandsTest {
 
         assertThat(shell.run("config apply --prune", folder).is(2).err())
                 .contains(clutter)
-                .contains("--yes");
+                .contains("H: the group has no files, so --prune leaves its entries", "--yes");
         shell.atTerminal("\n", "config apply --prune", folder).is(2);
         assertThat(shell.atTerminal("y\n", "config apply --prune", folder).is(0).out())
                 .isEqualTo("created G/a\ndeleted G/old\n1 created, 0 updated, 1 deleted, 0 unchanged\n");

@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
 
     /** No server takes a longer text, whatever its settings. */
     static final int BYTES_MAX = 10 << 20;
+
+    /** Well-formed in properties and plain text. A banner that has such arrows on both sides is no marker. */
+    private static final Pattern CONFLICT_MARKER = Pattern.compile("(?m)^(?:<{7}|>{7}) [^<>\\r\\n]*+$");
 
     static String read(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -96,6 +101,11 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
                 && before.showsCiphertext()
                 && (dataKey.isEmpty() || dataKey.equals(before.field(Entry.DATA_KEY)))) {
             throw new CommandFailure("a client has encrypted the entry (expected: a change through such a client)");
+        }
+        Matcher marker = CONFLICT_MARKER.matcher(SavedText.stripBom(text));
+        if (syntaxToo && marker.find()) {
+            throw new CommandFailure("line " + text.substring(0, marker.end()).lines().count()
+                    + ": a conflict marker (expected: a finished merge)");
         }
         Syntax syntax =
                 Syntax.of(details.getOrDefault("type", before == null ? "" : before.field("type")), key.dataId());

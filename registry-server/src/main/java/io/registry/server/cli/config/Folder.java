@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
 final class Folder {
 
     private static final int METADATA_BYTES_MAX = 64 << 20;
+
+    /** An archive skips fewer spellings, since exports without metadata may have such entries. */
+    private static final Pattern README = Pattern.compile("(?i)/readme(?:[._-][a-z]{2}(?:[_-][a-z]+)?)?\\.md$");
 
     /** By name, like {@link #errors}. */
     final SortedMap<String, Draft> drafts = new TreeMap<>();
@@ -75,6 +79,7 @@ final class Folder {
         return name.startsWith(".")
                 || name.contains("/.")
                 || name.endsWith("Icon\r")
+                || README.matcher(name).find()
                 || ArchiveLayout.isAmbiguous(name);
     }
 
@@ -127,10 +132,14 @@ final class Folder {
         if (!real.startsWith(root)) {
             throw new CommandFailure("a link that leads out of the folder (expected: a file inside it)");
         }
-        // Kubernetes mounts a file as a link to the same path, below a directory whose name begins with two dots.
+        // Kubernetes mounts a file as a link to the same path, with a directory in it whose name begins with two dots.
         Path target = root.relativize(real);
-        if (target.getNameCount() > 1 && target.toString().startsWith("..")) {
-            target = target.subpath(1, target.getNameCount());
+        for (int i = 0; i < target.getNameCount() - 1; i++) {
+            if (target.getName(i).toString().startsWith("..")) {
+                Path below = target.subpath(i + 1, target.getNameCount());
+                target = i == 0 ? below : target.subpath(0, i).resolve(below);
+                break;
+            }
         }
         for (Path part : target) {
             if (part.toString().startsWith(".") && !target.equals(root.relativize(file))) {

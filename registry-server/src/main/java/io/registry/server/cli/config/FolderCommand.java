@@ -38,6 +38,9 @@ public abstract class FolderCommand extends ConfigCommand {
         String within = namespace.get(terminal);
         Folder folder = Folder.read(directory, within);
         folder.skipped.forEach(name -> terminal.note("skipped " + name));
+        if (folder.drafts.isEmpty() && folder.errors.isEmpty()) {
+            throw new CommandFailure(directory + ": no entries (expected: at least one file GROUP/dataId)");
+        }
         terminal.note("comparing " + directory + " with the namespace " + within);
         Plan plan = Plan.of(terminal, folder, store, within, prune, !syntax.off);
         if (!plan.steps().isEmpty()) {
@@ -59,6 +62,10 @@ public abstract class FolderCommand extends ConfigCommand {
                 "Exits with 0 if equal, 1 if different and 2 on an error."
             })
     public static final class Diff extends FolderCommand {
+
+        @Option(names = "--exit-zero", description = "Exits with 0 also if different, so that only errors fail a pipeline.")
+        private boolean exitZero;
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Plan plan = plan(terminal, storeToChange(terminal, ""));
@@ -66,7 +73,7 @@ public abstract class FolderCommand extends ConfigCommand {
                     .filter(step -> !plan.errors().containsKey(step.name()))
                     .forEach(step -> show(terminal, step));
             plan.requireNoErrors(terminal, "");
-            return plan.steps().isEmpty() ? 0 : 1;
+            return exitZero || plan.steps().isEmpty() ? 0 : 1;
         }
 
         private static void show(Terminal terminal, Plan.Step step) {

@@ -56,6 +56,13 @@ record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
                 }
             }
         });
+        if (prune) {
+            listed.values().stream()
+                    .map(row -> row.field("groupName"))
+                    .filter(group -> !groups.contains(group))
+                    .distinct()
+                    .forEach(group -> terminal.note(group + ": the group has no files, so --prune leaves its entries"));
+        }
         SortedMap<String, Step> steps = new ConcurrentSkipListMap<>();
         new Progress(terminal, "comparing").each(suspects, key -> {
             String name = Entry.name(key);
