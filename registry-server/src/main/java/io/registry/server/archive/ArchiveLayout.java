@@ -23,7 +23,7 @@ public final class ArchiveLayout {
     private static final Pattern COMPANION =
             Pattern.compile("(?:^|/)(?:\\.git|\\.keep$|\\.editorconfig$|\\.[^/]*+/|\\._|\\.directory$|[~#]|\\.[~#]"
                     + "|(?:README|LICEN[CS]E|CHANGELOG|NOTICE)(?!" + CONFIGURATION.pattern() + ")"
- + "(?:[._-][a-z_-]{2,5})?(?:\\.(?:md|txt|adoc|rst))?$)"
+                    + "(?:[._-][a-z_-]{2,5})?(?:\\.(?:md|txt|adoc|rst))?$)"
                     + "|(?:~|\\.(?:sw[op]|bak|orig)|:Zone\\.Identifier)$");
 
     /** Directories around an export; bounds the search for it. */

@@ -131,6 +131,62 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aReleaseSaysHowManyListenersGetIt() {
+        publish("a", "old");
+        listen("127.0.0.2", "old");
+        listen("127.0.0.3", "old");
+
+        assertThat(shell.run("config gray start a canary --percent=10 --text=new")
+                        .is(0)
+                        .err())
+                .contains("DEFAULT_GROUP/a: no such entry", "a promotion would create it", "0 of 0 listeners get it");
+        assertThat(shell.run("config gray start G/a canary --labels=AppName=orders --text=new")
+                        .is(0)
+                        .err())
+                .isEqualTo("0 of 2 listeners get it\n");
+        assertThat(shell.run("config gray widen G/a canary --addresses=127.0.0.2")
+                        .is(0)
+                        .err())
+                .isEqualTo("1 of 2 listeners get it\n");
+        assertThat(shell.run("config gray listeners G/a").is(0).err()).contains("may still have rejected it");
+    }
+
+    @Test
+    void aPromotionReplacesALaterEditOnlyWithYes() {
+        publish("a", "small, old database");
+        shell.ok("config gray start G/a canary --percent=10 --text", "large, old database");
+        shell.ok("config put G/a --text", "small, new database");
+        shell.ok("config gray widen G/a canary --percent=50");
+
+        assertThat(shell.run("config gray promote G/a canary").is(2).err()).contains("edited after", "--yes");
+        assertThat(shell.ok("config get G/a")).isEqualTo("small, new database");
+
+        shell.ok("config gray start G/a canary --text", "large, new database");
+        shell.ok("config gray promote G/a canary --yes");
+        assertThat(shell.ok("config get G/a")).isEqualTo("large, new database");
+
+        shell.ok("config gray start G/a canary --percent=10 --text=same");
+        shell.ok("config put G/a --text=same");
+        shell.ok("config gray promote G/a canary");
+    }
+
+    @Test
+    void anEditDuringAPromotionStays() throws IOException {
+        publish("a", "old");
+        shell.ok("config gray start G/a canary --percent=10 --text=gray");
+        try (Stub racing = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/promote")) {
+                publish("a", "theirs");
+            }
+            Stub.forward(exchange, side, body -> body);
+        })) {
+            shell.run("config gray promote G/a canary --yes --server", racing.address())
+                    .is(2);
+        }
+        assertThat(shell.ok("config get G/a")).isEqualTo("theirs");
+    }
+
+    @Test
     void commandsReadThePlainTextAndWarnOfReleasesThatAChangeMissesOrStops() throws IOException {
         publish("a", "old");
         shell.ok("config gray start G/a all --percent=100 --text=gray");
@@ -180,7 +236,7 @@ class ConfigCommandsTest {
     @Test
     void aServerWithoutGrayReleasesCausesNoWarning() throws IOException {
         try (Stub old = new Stub(exchange -> {
-            if (exchange.getRequestURI().getPath().matches(".*/(gray.*|check)")) {
+            if (exchange.getRequestURI().getPath().matches(".*/config/(gray.*|check)")) {
                 RecordedNacos.send(exchange, 501, "not supported");
             } else {
                 Stub.forward(exchange, side, body -> body);
@@ -243,7 +299,11 @@ class ConfigCommandsTest {
                 .allSatisfy(ended -> assertThat(ended.is(2).err()).contains("REGISTRY_CLI_NAMESPACE: set but empty"));
 
         assertThat(undefined.ok("config get G/kept")).isEqualTo("x");
-        assertThat(undefined.run("config apply -n", shell.namespace(), folder).is(0).err()).isEqualTo(comparing());
+        assertThat(undefined
+                        .run("config apply -n", shell.namespace(), folder)
+                        .is(0)
+                        .err())
+                .isEqualTo(comparing());
     }
 
     @Test
@@ -277,6 +337,11 @@ class ConfigCommandsTest {
             assertThat(anonymous.run("config put G/a --text=x").is(0).err())
                     .startsWith("cannot tell whether " + anonymous.namespace() + " is the id");
             assertThat(anonymous.run("config put G/b --text=x").is(0).err()).isEmpty();
+            assertThat(anonymous
+                            .run("config gray start G/a canary --percent=5 --text=y")
+                            .is(0)
+                            .err())
+                    .startsWith("cannot tell how many listeners get it");
         }
     }
 
@@ -321,7 +386,8 @@ class ConfigCommandsTest {
             assertThat(shell.run(command, folder).is(2).err()).contains("no entries");
         }
         file("G/a.yaml", "limit: [1");
-        shell.run("-n " + shell.namespace() + " config diff --exit-zero", folder).is(2);
+        shell.run("-n " + shell.namespace() + " config diff --exit-zero", folder)
+                .is(2);
         file("G/a.yaml", "limit: 1");
 
         assertThat(shell.ok("config diff --exit-zero", folder))
@@ -355,7 +421,8 @@ class ConfigCommandsTest {
             file("G/" + name, "{}");
         }
 
-        assertThat(shell.ok("config apply", folder)).contains("G/NOTICE.yaml", "G/LICENSE.json", "G/a.BAK", "3 created");
+        assertThat(shell.ok("config apply", folder))
+                .contains("G/NOTICE.yaml", "G/LICENSE.json", "G/a.BAK", "3 created");
     }
 
     @Test

@@ -104,8 +104,9 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
         }
         Matcher marker = CONFLICT_MARKER.matcher(SavedText.stripBom(text));
         if (syntaxToo && marker.find()) {
-            throw new CommandFailure("line " + text.substring(0, marker.end()).lines().count()
-                    + ": a conflict marker (expected: a finished merge)");
+            throw new CommandFailure(
+                    "line " + text.substring(0, marker.end()).lines().count()
+                            + ": a conflict marker (expected: a finished merge)");
         }
         Syntax syntax =
                 Syntax.of(details.getOrDefault("type", before == null ? "" : before.field("type")), key.dataId());

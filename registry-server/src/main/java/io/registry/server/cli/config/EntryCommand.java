@@ -109,8 +109,12 @@ public abstract class EntryCommand extends ConfigCommand {
         return Draft.read(file, Draft.BYTES_MAX);
     }
 
+    static String noSuchEntry(ConfigKey key) {
+        return Entry.name(key) + ": no such entry in the namespace " + key.namespace();
+    }
+
     private static int absent(Terminal terminal, ConfigKey key) {
-        terminal.note(Entry.name(key) + ": no such entry in the namespace " + key.namespace());
+        terminal.note(noSuchEntry(key));
         return 1;
     }
 

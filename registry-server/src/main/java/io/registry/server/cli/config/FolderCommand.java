@@ -63,7 +63,9 @@ public abstract class FolderCommand extends ConfigCommand {
             })
     public static final class Diff extends FolderCommand {
 
-        @Option(names = "--exit-zero", description = "Exits with 0 also if different, so that only errors fail a pipeline.")
+        @Option(
+                names = "--exit-zero",
+                description = "Exits with 0 also if different, so that only errors fail a pipeline.")
         private boolean exitZero;
 
         @Override

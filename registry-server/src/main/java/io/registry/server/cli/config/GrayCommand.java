@@ -9,7 +9,9 @@ import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.query.Paging;
+import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -77,11 +79,7 @@ public abstract class GrayCommand extends EntryCommand {
     /** Lists all listeners, or with a rule those that it would reach. */
     final int listeners(Terminal terminal, EntryStore store, ConfigKey key, @Nullable GrayRule planned)
             throws IOException, InterruptedException {
-        JsonNode answer = store.server()
-                .envelope(EntryStore.about("GET", EntryStore.PATH + "/listeners", key)
-                        .with(planned == null ? Map.of() : EntryStore.params(planned))
-                        .with("claims", true)
-                        .with("pageSize", Paging.SIZE_MAX));
+        JsonNode answer = store.server().envelope(listenersCall(key, planned, Paging.SIZE_MAX));
         List<JsonNode> rows =
                 answer.at("/data/listeners/pageItems").valueStream().toList();
         Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", "/application");
@@ -92,11 +90,9 @@ public abstract class GrayCommand extends EntryCommand {
         format.print(terminal, rows, table.column("LABELS", GrayCommand::labels));
         int total = answer.at("/data/listeners/totalCount").asInt(0);
         if (planned != null) {
-            int all = answer.at("/data/shares")
-                    .valueStream()
-                    .mapToInt(share -> share.path("total").asInt(0))
-                    .sum();
-            terminal.note(total + " of " + all + " listeners would get it; nothing was changed");
+            terminal.note(share(answer) + " would get it; nothing was changed");
+        } else if (!rows.isEmpty() && !format.isJson()) {
+            terminal.note("a current listener has received its text; its application may still have rejected it");
         }
         if (total > rows.size()) {
             terminal.note("only " + rows.size() + " of " + total + " are listed");
@@ -105,6 +101,32 @@ public abstract class GrayCommand extends EntryCommand {
                 .forEach(member -> terminal.note("the listeners of the member " + member.asString("")
                         + " are missing, since it does not answer"));
         return 0;
+    }
+
+    private static Call listenersCall(ConfigKey key, @Nullable GrayRule planned, int rows) {
+        return EntryStore.about("GET", EntryStore.PATH + "/listeners", key)
+                .with(planned == null ? Map.of() : EntryStore.params(planned))
+                .with("claims", true)
+                .with("pageSize", rows);
+    }
+
+    private static String share(JsonNode answer) {
+        int all = answer.at("/data/shares")
+                .valueStream()
+                .mapToInt(share -> share.path("total").asInt(0))
+                .sum();
+        return answer.at("/data/listeners/totalCount").asInt(0) + " of " + all + " listeners";
+    }
+
+    /** Says how many listeners a rule chooses. Ask before the write, which ends the long polls of just those. */
+    private static String audience(EntryStore store, ConfigKey key, GrayRule rule) throws InterruptedException {
+        try {
+            JsonNode answer = store.server().withoutPrompt().envelope(listenersCall(key, rule, 1));
+            return share(answer) + " get it"
+                    + (answer.path("unreachable").isEmpty() ? "" : ", not counting members that do not answer");
+        } catch (RemoteException e) {
+            return "cannot tell how many listeners get it: " + CommandFailure.ofCall(e);
+        }
     }
 
     private static String labels(JsonNode listener) {
@@ -196,16 +218,21 @@ public abstract class GrayCommand extends EntryCommand {
             EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
             GrayRule rule = options.get(release, present);
+            Entry before = present == null ? readForWrite(terminal, store, key) : present;
+            if (before == null) {
+                terminal.note(noSuchEntry(key) + "; a promotion would create it");
+            }
             if (options.dryRun && text.isEmpty() && file.toString().equals("-")) {
                 return listeners(terminal, store, key, rule);
             }
             Draft draft = new Draft(key, content(terminal, file, text), Map.of());
-            Entry before = present == null ? readForWrite(terminal, store, key) : present;
             draft.check(before, !syntax.off, terminal);
             if (options.dryRun) {
                 return listeners(terminal, store, key, rule);
             }
+            String audience = audience(store, key, rule);
             boolean written = store.putRelease(key, rule, draft.params(before), present, draft::matches);
+            terminal.note(audience);
             return report(terminal, key, release, written, present == null ? "started" : "updated");
         }
     }
@@ -234,8 +261,10 @@ public abstract class GrayCommand extends EntryCommand {
             if (options.dryRun) {
                 return listeners(terminal, store, key, rule);
             }
+            String audience = audience(store, key, rule);
             boolean written = store.putRelease(
                     key, rule, Map.of(), present, now -> now.md5().equals(present.md5()));
+            terminal.note(audience);
             return report(terminal, key, release, written, "updated");
         }
     }
@@ -248,6 +277,9 @@ public abstract class GrayCommand extends EntryCommand {
 
         @Option(names = "--cas", paramLabel = "MD5", description = "Only promotes the text that has this MD5.")
         private String md5 = "";
+
+        @Option(names = "--yes", description = "Also replaces a change of the entry made after the release began.")
+        private boolean confirmed;
 
         @Mixin
         Message message = new Message();
@@ -264,13 +296,14 @@ public abstract class GrayCommand extends EntryCommand {
                 throw new CommandFailure("--cas: the release has the MD5 " + present.md5());
             }
             Entry plain = store.read(key);
-            store.promote(key, present, plain);
-            if (plain != null
-                    && !plain.md5().equals(present.md5())
+            if (!confirmed
+                    && plain != null
+                    && !plain.text().equals(present.text())
                     && plain.millis("modifyTime") > present.millis("createTime")) {
-                terminal.note(
-                        Entry.name(key) + ": the promotion has replaced an edit that was made after the release began");
+                throw new CommandFailure(Entry.name(key) + ": edited after the release began, so nothing was promoted"
+                        + " (expected: --yes, once the text of the release includes that edit)");
             }
+            store.promote(key, present, plain);
             GrayWarnings.of(terminal, store, key).unreached(key);
             return report(terminal, key, release, true, "promoted");
         }

@@ -55,7 +55,8 @@ final class Namespaces {
                 pass.attempt(item, () -> settle(pass, item, namespace, ours));
             }
             for (String id : ours.keySet()) {
-                if (!(theirs.containsKey(id) && new Catalog(source).isCreated(id)) && new Catalog(target).isCreated(id)) {
+                if (!(theirs.containsKey(id) && new Catalog(source).isCreated(id))
+                        && new Catalog(target).isCreated(id)) {
                     pass.onlyAtTarget(new Item(Item.Kind.NAMESPACE, id));
                 }
             }
@@ -118,7 +119,8 @@ final class Namespaces {
     }
 
     void create(String id) throws RemoteException, InterruptedException {
-        if (new Catalog(source).isCreated(id) && !(listed(target).containsKey(id) && new Catalog(target).isCreated(id))) {
+        if (new Catalog(source).isCreated(id)
+                && !(listed(target).containsKey(id) && new Catalog(target).isCreated(id))) {
             Item item = new Item(Item.Kind.NAMESPACE, id);
             Values wanted = Values.of(fields(source, Objects.requireNonNull(pending.get(id))));
             if (marks.change(item, wanted, Values.ABSENT).isCopied(item, options, false)) {

@@ -13,7 +13,8 @@ class ServerUrlTest {
 
     @Test
     void anEmptyVariableNamesNoServer() {
-        Terminal terminal = new Terminal(System.in, System.out, System.err, Map.of(ServerOptions.SERVER, " "), Set.of());
+        Terminal terminal =
+                new Terminal(System.in, System.out, System.err, Map.of(ServerOptions.SERVER, " "), Set.of());
 
         assertThatThrownBy(() -> new ServerOptions().refuseEmpty(terminal))
                 .hasMessageStartingWith("REGISTRY_CLI_SERVER: set but empty");
