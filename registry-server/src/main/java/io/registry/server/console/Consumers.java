@@ -97,7 +97,12 @@ final class Consumers {
             long acknowledgedRevision,
             @Nullable Long behindSeconds,
             @Nullable Boolean holds,
-            @Nullable String zone) {}
+            @Nullable String zone) {
+
+        Selection selection() {
+            return Selection.of(clusters, protocol.equals("grpc") ? Viewer.overGrpc(zone, ip) : Viewer.of(zone, ip));
+        }
+    }
 
     /** {@code unconfirmed} is absent if there are none, or no address was asked for. */
     record Found(int behind, Page<Row> consumers, @Nullable List<Unconfirmed> unconfirmed) {}
@@ -114,10 +119,11 @@ final class Consumers {
     private record Listed(ServiceView view, List<Instance> instances) {
 
         boolean shownTo(SubscriptionState state) {
+            Selection selection = Selection.of(state.clusters(), state.viewer());
             return instances.stream()
                     .anyMatch(each -> each.enabled()
-                            && admits(state.clusters(), each.cluster())
-                            && view.shows(each, view.zoneFilter(Selection.of(state.clusters(), state.viewer()))));
+                            && selection.admits(each.cluster())
+                            && view.shows(each, view.zoneFilter(selection)));
         }
     }
 
@@ -218,11 +224,6 @@ final class Consumers {
 
     static String truncate(String name) {
         return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
-    }
-
-    /** Whether a subscription's cluster filter admits a cluster. */
-    static boolean admits(String filter, String cluster) {
-        return filter.isEmpty() || List.of(filter.split(",", -1)).contains(cluster);
     }
 
     /** One pass over this member's subscriptions, keeping only the first rows. */

@@ -140,12 +140,7 @@ final class ExplainRoutes {
         }
         Selection selection = subscription == null
                 ? Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer))
-                : Selection.of(
-                        subscription.clusters(),
-                        Viewer.of(
-                                subscription.zone(),
-                                subscription.ip(),
-                                subscription.protocol().equals("grpc")));
+                : subscription.selection();
         ServiceView view = services.viewOrAbsent(service);
         // The address may be registered in several clusters; the one that comes closest to serving decides.
         InstanceRows.Row instance = instances.of(service).stream()
@@ -176,11 +171,13 @@ final class ExplainRoutes {
     /** Returns the sentence that names a drained network or zone with this instance, if there is one. */
     private String drainedArea(InstanceRows.Row row, ServiceView view) {
         Instance instance = view.instance(row.ip(), row.port(), row.clusterName());
-        return services.drains().where(one -> instance != null && one.covers(instance)).stream()
-                .filter(Drain::isOfArea)
-                .findFirst()
-                .map(drain -> " The drain is " + drain.id() + ".")
-                .orElse("");
+        return instance == null
+                ? ""
+                : services.drains().covering(instance).stream()
+                        .filter(Drain::isOfArea)
+                        .findFirst()
+                        .map(drain -> " The drain is " + drain.id() + ".")
+                        .orElse("");
     }
 
     /** Returns the sentence that names the traffic rule and its effect, or nothing if the rule is not the reason. */
@@ -194,8 +191,7 @@ final class ExplainRoutes {
         return switch (reason) {
             case OTHER_ZONE -> {
                 String zone = view.zoneOf(selection.viewer());
-                Selection overGrpc =
-                        Selection.of(selection.clusters(), Viewer.of(zone, "", /* filtersClusters= */ true));
+                Selection overGrpc = Selection.of(selection.clusters(), Viewer.overGrpc(zone, ""));
                 yield name + " has nearby=true, the instance is in zone "
                         + services.zones().of(instance) + ", and zone " + zone + " is large enough."
                         + (view.shows(instance, view.zoneFilter(overGrpc))
@@ -229,9 +225,7 @@ final class ExplainRoutes {
             case DISABLED ->
                 row.registered() != null && !row.registered().enabled() ? Reason.DISABLED : Reason.OVERRIDDEN;
             case HELD, UNHEALTHY, SERVING ->
-                Consumers.admits(selection.clusters(), row.clusterName())
-                        ? usable(row, view, selection)
-                        : Reason.OTHER_CLUSTER;
+                selection.admits(row.clusterName()) ? usable(row, view, selection) : Reason.OTHER_CLUSTER;
         };
     }
 

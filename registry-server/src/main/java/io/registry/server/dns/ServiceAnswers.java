@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,13 +89,9 @@ final class ServiceAnswers {
 
     /** The list has one instance for a host name and port, but each of Eureka's replicas there has its own IP address. */
     private Map<InstanceKey, List<Instance>> servingReplicas(boolean unhealthyToo, @Nullable ZoneFilter zoneFilter) {
-        if (!view.ephemeral()) {
-            return Map.of();
-        }
-        return view.eurekaInstances().stream()
-                .map(view::withOverrides)
-                .filter(replica -> view.shows(replica, zoneFilter))
-                .filter(replica -> (replica.healthy() || unhealthyToo) && replica.enabled() && replica.weight() > 0)
-                .collect(Collectors.groupingBy(Instance::key));
+        return view.replicas(replica -> view.shows(replica, zoneFilter)
+                && (replica.healthy() || unhealthyToo)
+                && replica.enabled()
+                && replica.weight() > 0);
     }
 }

@@ -152,7 +152,7 @@ final class Connection {
         // By its name, since a mirror of an earlier version knows nothing of zones.
         everything = application.equals(MirrorIds.APPLICATION)
                 ? Selection.ALL
-                : Selection.of("", Viewer.of(details.zone(), origin.apparentAddress(), /* filtersClusters= */ true));
+                : Selection.of("", Viewer.overGrpc(details.zone(), origin.apparentAddress()));
         limit = joinedLimit;
     }
 

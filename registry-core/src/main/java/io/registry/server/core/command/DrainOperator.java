@@ -269,7 +269,7 @@ public final class DrainOperator {
                         .flatMap(key -> services.viewOrAbsent(key).instancesWithReplicas().stream())
                         .filter(isThere)
                         .toList();
-        return drains.where(one -> one.concerns(ip) || there.stream().anyMatch(one::covers));
+        return drains.concerning(ip, there);
     }
 
     private Optional<Drain> find(String id) {

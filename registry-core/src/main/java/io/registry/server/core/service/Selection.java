@@ -1,5 +1,7 @@
 package io.registry.server.core.service;
 
+import java.util.List;
+
 /**
  * The instances of a service that a consumer asks for. Disabled instances are never selected.
  *
@@ -24,5 +26,9 @@ public record Selection(String clusters, boolean healthyOnly, Viewer viewer) {
     /** Selects the healthy and unhealthy instances of some clusters, as a consumer is shown them. */
     public static Selection of(String clusters, Viewer viewer) {
         return new Selection(clusters, false, viewer);
+    }
+
+    public boolean admits(String cluster) {
+        return clusters.isEmpty() || List.of(clusters.split(",", -1)).contains(cluster);
     }
 }

@@ -177,11 +177,19 @@ public final class ServiceView {
                 .toList();
     }
 
+    /** Returns those of Eureka's replicas that pass a test with their overrides, by the address that they share. */
+    public Map<InstanceKey, List<Instance>> replicas(Predicate<Instance> test) {
+        return state.ephemeral()
+                ? eurekaInstances().stream()
+                        .map(this::withOverrides)
+                        .filter(test)
+                        .collect(Collectors.groupingBy(Instance::key))
+                : Map.of();
+    }
+
     /** As {@link #instances}, but with each of Eureka's replicas where several share an address. */
     public List<Instance> instancesWithReplicas() {
-        Map<InstanceKey, List<Instance>> replicas = state.ephemeral()
-                ? eurekaInstances().stream().map(this::withOverrides).collect(Collectors.groupingBy(Instance::key))
-                : Map.of();
+        Map<InstanceKey, List<Instance>> replicas = replicas(any -> true);
         List<Instance> all = new ArrayList<>();
         for (Instance each : instances()) {
             List<Instance> sharing = replicas.getOrDefault(each.key(), List.of());

@@ -39,6 +39,11 @@ public final class Viewer {
         return of(claimed, address, false);
     }
 
+    /** Returns a gRPC client. Nacos's ask for all clusters, and choose among them afterwards. */
+    public static Viewer overGrpc(@Nullable String claimed, String address) {
+        return of(claimed, address, true);
+    }
+
     /** As {@link #of(String, String)}, for a consumer that possibly {@link #filtersClusters}. */
     public static Viewer of(@Nullable String claimed, String address, boolean filtersClusters) {
         return WHOLE_ZONE.equals(claimed)

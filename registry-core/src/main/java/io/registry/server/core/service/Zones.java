@@ -43,11 +43,6 @@ public final class Zones {
         if (!named.isEmpty()) {
             return named.equals(Viewer.WHOLE_ZONE) ? "" : named;
         }
-        return ofAddress(instance);
-    }
-
-    /** Returns the zone of an instance's address, whatever zone it names; empty if it has none. */
-    String ofAddress(Instance instance) {
         String zone = at(instance.ip());
         String besideHostName = zone == null ? instance.metadata().get(EurekaMark.IP_KEY) : null;
         return Objects.requireNonNullElse(besideHostName == null ? zone : at(besideHostName), "");

@@ -1,6 +1,7 @@
 package io.registry.server.net.ip;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -53,17 +54,24 @@ public final class NetworkNames {
 
     /** Returns null if the text is no IP address, or in no network. */
     public @Nullable String ofAddress(String text) {
+        List<String> all = allOfAddress(text);
+        return all.isEmpty() ? null : all.get(0);
+    }
+
+    /** Returns the names of all networks that contain an address, with the longest prefix first. */
+    public List<String> allOfAddress(String text) {
         InetAddress address = names.isEmpty() ? null : IpAddresses.literal(text);
         if (address == null) {
-            return null;
+            return List.of();
         }
+        List<String> found = new ArrayList<>();
         byte[] bytes = address.getAddress();
         for (int bits : lengths) {
             String name = bits > bytes.length * 8 ? null : names.get(Prefix.of(bytes, bits));
             if (name != null) {
-                return name;
+                found.add(name);
             }
         }
-        return null;
+        return found;
     }
 }
