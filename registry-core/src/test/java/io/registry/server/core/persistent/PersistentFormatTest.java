@@ -31,10 +31,15 @@ import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.model.naming.Zone;
+import io.registry.server.schema.PersistentProto;
+import io.registry.server.schema.PersistentProto.Entry.CommandCase;
+import io.registry.server.schema.PersistentProto.Record.ContentCase;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -164,6 +169,86 @@ class PersistentFormatTest {
     void everyCommandHasASample() {
         assertThat(samples().<Class<?>>map(Object::getClass))
                 .containsExactlyInAnyOrder(PersistentCommand.class.getPermittedSubclasses());
+    }
+
+    @Test
+    void everyCommandKeepsItsLevel() {
+        List<String> byLevel = List.of(
+                "BindRole DropOverrides EndOverrides FoundAccess Grant MergeMetadata PatchOverride PutCluster"
+                        + " PutInstance PutNamespace PutOverride PutService PutUser RemoveInstance RemoveNamespace"
+                        + " RemoveService RemoveUser Revoke RotateKeys SetHealth SetSwitch UnbindRole",
+                "ExpireDrains PutConfig PutDrain RemoveConfig RemoveDrain",
+                "CreateNamespace CreateService UpdateNamespace UpdateService",
+                "DeleteConfig PublishConfig RestoreVersion RewindNamespace RollBackConfig TrimHistory",
+                "DeleteConfigIf",
+                "",
+                "ClearImportMarks SetImportMarks",
+                "PurgeHistory",
+                "CreateToken DefineRole DeleteRole DeleteUser DemoteUser PutExternalUser RecordTokenUse RevokeToken",
+                "PromoteGray PublishGray RestoreGray StopGray",
+                "PutTrafficRule PutZone RemoveTrafficRule RemoveZone",
+                "DescribeConfig");
+
+        assertThat(samples())
+                .allSatisfy(command -> assertThat(
+                                byLevel.get(command.featureLevel()).split(" "))
+                        .as("commands of level %s", command.featureLevel())
+                        .contains(command.getClass().getSimpleName()));
+    }
+
+    @Test
+    void valuesThatCameLaterRaiseTheLevelOfTheirCommand() {
+        var described = new ConfigEntry("a", "b", "yaml", "", "", 1, 2, 3, "about", List.of(), 3);
+        var gray = new ConfigVersion(1, CONFIG, ConfigVersion.Change.CREATED, described, "", "", 2, "", CANARY);
+        var explained = new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why");
+
+        assertThat(List.of(
+                        new PersistentCommand.PutConfig(CONFIG, described, null),
+                        new PersistentCommand.DeleteConfigIf(CONFIG, "b", explained),
+                        new PersistentCommand.RestoreVersion(gray)))
+                .extracting(PersistentCommand::featureLevel)
+                .containsExactly(3, 7, 9);
+    }
+
+    @Test
+    void everyCommandOfTheSchemaHasASample() throws IOException {
+        var unused = EnumSet.allOf(CommandCase.class);
+        for (PersistentCommand command : samples().toList()) {
+            unused.remove(PersistentProto.Entry.parseFrom(CommandCodec.encode(command))
+                    .getCommandCase());
+        }
+
+        assertThat(unused).containsExactly(CommandCase.COMMAND_NOT_SET);
+    }
+
+    /** The end of a gray release (15) stands between the releases (14) of its entry and those of the next. */
+    @Test
+    void aSnapshotHasEveryRecordOfTheSchemaInItsOrder() throws IOException {
+        PersistentStore store = new PersistentStore();
+        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC).flatMap(List::stream).forEach(store::apply);
+        store.apply(MARK);
+        store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 80)), 21)));
+        store.apply(new PersistentCommand.RestoreGray(
+                new ConfigKey("dev", "shop", "next.yaml"),
+                store.state().gray().of(CONFIG).all().get(0)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+
+        var in = new ByteArrayInputStream(out.toByteArray());
+        in.skipNBytes(2 * Integer.BYTES);
+        List<ContentCase> fields = new ArrayList<>();
+        while (in.available() > Long.BYTES) {
+            fields.add(PersistentProto.Record.parseDelimitedFrom(in).getContentCase());
+        }
+
+        assertThat(fields)
+                .contains(ContentCase.values())
+                .extracting(ContentCase::getNumber)
+                .startsWith(1, 2, 3, 4, 4, 4, 12, 12, 13, 5, 6, 6, 7, 14, 15, 14, 8, 9, 9, 9, 10, 11, 16, 17);
+        PersistentStore loaded = new PersistentStore();
+        loaded.restore(StateCodec.read(new ByteArrayInputStream(out.toByteArray())));
+        assertThat(loaded.state()).isEqualTo(store.state());
+        assertThat(loaded.bytes()).isEqualTo(store.bytes());
     }
 
     @ParameterizedTest
