@@ -9,8 +9,10 @@ import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.model.naming.Traffic;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.model.naming.Zone;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.TrafficCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,7 @@ final class SimTraffic {
         changing = true;
         setZones();
         varyInstances();
-        commit(new PersistentCommand.PutService(
+        commit(new NamingCommand.PutService(
                 NamingWorld.service(0), new ServiceMetadata(true, 0.6f, Map.of(), Selector.NONE)));
         change();
     }
@@ -72,7 +74,7 @@ final class SimTraffic {
             InstanceOverride override =
                     new InstanceOverride(weight, null, Map.of(REVISION, revision), 0, InstanceOverride.NEVER);
             world.services()
-                    .forEach(service -> commit(new PersistentCommand.PutOverride(
+                    .forEach(service -> commit(new NamingCommand.PutOverride(
                             service, OverrideTarget.address(ip, SdkModel.PORT), override)));
         }
     }
@@ -98,7 +100,7 @@ final class SimTraffic {
 
     private void setRule(TrafficRule next) {
         rule = next;
-        commit(new PersistentCommand.PutTrafficRule(Traffic.defaultOf("public"), next));
+        commit(new TrafficCommand.PutTrafficRule(Traffic.defaultOf("public"), next));
     }
 
     private void setZones() {
@@ -112,7 +114,7 @@ final class SimTraffic {
             }
         }
         for (String zone : ZONES) {
-            commit(new PersistentCommand.PutZone(new Zone(
+            commit(new TrafficCommand.PutZone(new Zone(
                     zone,
                     zoneByIp.keySet().stream()
                             .filter(ip -> zone.equals(zoneByIp.get(ip)))

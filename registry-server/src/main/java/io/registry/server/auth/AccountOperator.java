@@ -6,6 +6,7 @@ import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.model.account.SigningKey;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -68,7 +69,7 @@ public final class AccountOperator {
     /** The hash is slow, so it is made only for a user who fits. */
     private CompletionStage<@Nullable Void> add(String name, Supplier<String> hash) {
         checkBelow("users", accounts().users().size(), USERS_MAX);
-        return log.propose(new PersistentCommand.PutUser(name, hash.get(), "")).thenAccept(result -> {
+        return log.propose(new AccountCommand.PutUser(name, hash.get(), "")).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
                 throw invalid("user '" + name + "' already exist!");
             }
@@ -115,7 +116,7 @@ public final class AccountOperator {
     }
 
     private CompletionStage<@Nullable Void> replace(String name, String hash, String before, int retries) {
-        return log.propose(new PersistentCommand.PutUser(name, hash, before)).thenCompose(result -> {
+        return log.propose(new AccountCommand.PutUser(name, hash, before)).thenCompose(result -> {
             if (result == CommandResult.DONE) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -152,11 +153,11 @@ public final class AccountOperator {
             if (accounts().isLastLocalAdministrator(name)) {
                 throw lastAdministrator(name);
             }
-            PersistentCommand guarded = new PersistentCommand.DeleteUser(name);
+            PersistentCommand guarded = new AccountCommand.DeleteUser(name);
             return defineMapped(account == null ? List.of() : account.roles())
                     .thenCompose(defined -> account != null && account.isAdministrator()
                             ? log.propose(guarded)
-                            : log.proposeOr(guarded, new PersistentCommand.RemoveUser(name)))
+                            : log.proposeOr(guarded, new AccountCommand.RemoveUser(name)))
                     .thenAccept(result -> {
                         if (result == CommandResult.CONFLICT) {
                             throw lastAdministrator(name);
@@ -187,7 +188,7 @@ public final class AccountOperator {
     public CompletionStage<@Nullable Void> defineRole(String role) {
         checkName("role", role);
         checkBelow("roles", accounts().definedRoles().minus(role).size(), ROLES_MAX);
-        return propose(new PersistentCommand.DefineRole(role));
+        return propose(new AccountCommand.DefineRole(role));
     }
 
     /** Removes a role with its permissions, and takes it from all users. Idempotent. */
@@ -196,7 +197,7 @@ public final class AccountOperator {
             throw invalid("role: " + role + " (expected: neither " + Account.ADMIN_ROLE
                     + " nor one in registry.access.group-roles)");
         }
-        return propose(new PersistentCommand.DeleteRole(role));
+        return propose(new AccountCommand.DeleteRole(role));
     }
 
     /** Stores a role of the settings only when that matters, so that a new cluster stays empty for a restore. */
@@ -219,7 +220,7 @@ public final class AccountOperator {
         if (account != null && !account.roles().contains(role)) {
             checkBelow("roles of " + name, account.roles().size(), ROLES_PER_USER_MAX);
         }
-        return log.propose(new PersistentCommand.BindRole(role, name)).thenAccept(result -> {
+        return log.propose(new AccountCommand.BindRole(role, name)).thenAccept(result -> {
             if (result == CommandResult.ABSENT) {
                 throw invalid("user '" + name + "' not found!");
             }
@@ -239,7 +240,7 @@ public final class AccountOperator {
             return role.equals(Account.ADMIN_ROLE)
                     ? demote(name)
                     : (needsDefinition(role) ? defineRole(role) : defineMapped(List.of(role)))
-                            .thenCompose(defined -> propose(new PersistentCommand.UnbindRole(role, name)));
+                            .thenCompose(defined -> propose(new AccountCommand.UnbindRole(role, name)));
         });
     }
 
@@ -253,7 +254,7 @@ public final class AccountOperator {
     }
 
     private CompletionStage<@Nullable Void> demote(String name) {
-        return log.propose(new PersistentCommand.DemoteUser(name)).thenAccept(result -> {
+        return log.propose(new AccountCommand.DemoteUser(name)).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
                 throw invalid("role '" + Account.ADMIN_ROLE + "' stays with the administrator " + name
                         + ", who is the last local one (expected: another local administrator first)");
@@ -267,7 +268,7 @@ public final class AccountOperator {
         Permission permission = canonical(asked);
         checkBelow("permissions", accounts().permissions().size(), PERMISSIONS_MAX);
         return defineMapped(List.of(permission.role()))
-                .thenCompose(defined -> log.propose(new PersistentCommand.Grant(permission)))
+                .thenCompose(defined -> log.propose(new AccountCommand.Grant(permission)))
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
                         throw invalid("role " + permission.role() + " not found!");
@@ -277,7 +278,7 @@ public final class AccountOperator {
 
     /** Revokes a permission. Idempotent. */
     public CompletionStage<@Nullable Void> revoke(Permission permission) {
-        return propose(new PersistentCommand.Revoke(canonical(permission)));
+        return propose(new AccountCommand.Revoke(canonical(permission)));
     }
 
     /** Returns whether a role has exactly this permission; broader ones do not count. */
@@ -296,7 +297,7 @@ public final class AccountOperator {
      * @param othersUntilMillis when the previous keys expire, in epoch milliseconds
      */
     public CompletionStage<@Nullable Void> rotate(SigningKey key, long othersUntilMillis) {
-        return propose(new PersistentCommand.RotateKeys(key, othersUntilMillis));
+        return propose(new AccountCommand.RotateKeys(key, othersUntilMillis));
     }
 
     public static void checkPassword(String password) {

@@ -3,6 +3,7 @@ package io.registry.server.auth;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.account.Account;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -87,7 +88,7 @@ public final class AdminBootstrap {
     public boolean complete() {
         try {
             if (store.state().accounts().keys().isEmpty()) {
-                propose(new PersistentCommand.FoundAccess(
+                propose(new AccountCommand.FoundAccess(
                         Account.ADMINISTRATOR, candidate().hash(), secrets.signingKey(wallMillis.getAsLong())));
             } else if (resetAsked) {
                 reset();
@@ -111,12 +112,12 @@ public final class AdminBootstrap {
         if (before != null && before.isAdministrator() && isRight(before.passwordHash())) {
             return;
         }
-        propose(new PersistentCommand.PutUser(
+        propose(new AccountCommand.PutUser(
                 Account.ADMINISTRATOR, candidate().hash(), before == null ? "" : before.passwordHash()));
         if (!isStored(candidate())) {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "another change of the password came first");
         }
-        propose(new PersistentCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
+        propose(new AccountCommand.BindRole(Account.ADMIN_ROLE, Account.ADMINISTRATOR));
         LOG.warn(
                 "password of {} was reset by a setting; its logins have ended, but not its API tokens",
                 Account.ADMINISTRATOR);

@@ -4,8 +4,8 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.Collection;
@@ -84,7 +84,7 @@ public final class ExternalUsers {
             AccountOperator.checkBelow("users", accounts().users().size(), AccountOperator.USERS_MAX);
         }
         // Login tokens depend on this text, so those of a deleted user do not fit a later one.
-        return log.propose(new PersistentCommand.PutExternalUser(name, "!" + secrets.password(), external));
+        return log.propose(new AccountCommand.PutExternalUser(name, "!" + secrets.password(), external));
     }
 
     /** Returns the name of a user's account, or the one that a login would give it now. Scans the users. */

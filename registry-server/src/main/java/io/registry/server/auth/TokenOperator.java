@@ -7,8 +7,8 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class TokenOperator {
             long now = wallMillis.getAsLong();
             long end = owner.external() == null ? expiresAtMillis : externalExpiry(expiresAtMillis, now);
             ApiToken token = new ApiToken(ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0);
-            return log.propose(new PersistentCommand.CreateToken(token)).thenApply(result -> switch (result) {
+            return log.propose(new AccountCommand.CreateToken(token)).thenApply(result -> switch (result) {
                 case DONE -> new Created(token, text);
                 case ABSENT -> throw AccountOperator.unknown(user);
                 case CONFLICT ->
@@ -108,7 +108,7 @@ public final class TokenOperator {
                     .filter(which)
                     .findAny()
                     .orElseThrow(() -> notFound(description));
-            return log.propose(new PersistentCommand.RevokeToken(token.id())).thenAccept(result -> {
+            return log.propose(new AccountCommand.RevokeToken(token.id())).thenAccept(result -> {
                 if (result == CommandResult.ABSENT) {
                     throw notFound(description);
                 }
@@ -143,6 +143,6 @@ public final class TokenOperator {
         return CompletableFuture.completedFuture(tokens.unrecordedUses())
                 .thenCompose(due -> due.isEmpty()
                         ? CompletableFuture.completedFuture(CommandResult.DONE)
-                        : log.propose(new PersistentCommand.RecordTokenUse(due)));
+                        : log.propose(new AccountCommand.RecordTokenUse(due)));
     }
 }

@@ -9,6 +9,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -322,7 +323,7 @@ public final class HealthChecks implements Consumer<RegistryEvent>, CheckResults
             if (stored == null || stored.healthy() == healthy || !proposed.add(watched)) {
                 continue;
             }
-            propose(new PersistentCommand.SetHealth(watched.service(), watched.ip(), watched.port(), healthy))
+            propose(new NamingCommand.SetHealth(watched.service(), watched.ip(), watched.port(), healthy))
                     .whenComplete((change, failure) ->
                             timer.after(Duration.ZERO, () -> onProposed(watched, healthy, failure)));
         }

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -37,7 +38,7 @@ final class ClusterIdentity {
 
     /** Returns the command that commits an id. */
     static PersistentCommand commit(String id) {
-        return new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, id);
+        return new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, id);
     }
 
     /** Call about once a second. */

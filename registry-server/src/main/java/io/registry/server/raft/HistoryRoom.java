@@ -1,6 +1,6 @@
 package io.registry.server.raft;
 
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.raft.disk.DiskBudget;
@@ -108,7 +108,7 @@ final class HistoryRoom {
     private CompletableFuture<?> limit(long room) {
         bytesMax = room;
         return store.state().history().bytes() > room
-                ? log.propose(new PersistentCommand.TrimHistory(0, room, log.historyRules()))
+                ? log.propose(new ConfigCommand.TrimHistory(0, room, log.historyRules()))
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(null);
     }

@@ -6,6 +6,7 @@ import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -312,7 +313,7 @@ final class StoreStateMachine extends BaseStateMachine {
         try {
             PersistentStore.Applied applied = target.apply(command);
             results.add(entry.getIndex(), applied.result());
-            if (command instanceof PersistentCommand.PurgeHistory) {
+            if (command instanceof ConfigCommand.PurgeHistory) {
                 purgeIndex = entry.getIndex();
             }
             lineage = lineage.plus(entry);

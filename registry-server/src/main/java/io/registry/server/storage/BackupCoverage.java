@@ -1,21 +1,16 @@
 package io.registry.server.storage;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
-import io.registry.server.core.model.account.Permission;
-import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
-import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.TrafficRule;
 import io.registry.server.core.model.naming.Zone;
-import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
 import java.io.IOException;
 
 /**
@@ -26,7 +21,7 @@ import java.io.IOException;
  * backup, by its log or by a restore. A backup without configuration has only the administrator's hash, which a new
  * password changes too; so the state must lack most of such a backup.
  */
-final class BackupCoverage implements StateCodec.Records {
+final class BackupCoverage {
 
     /** A state is nearly empty if a backup has more than so many times its items. */
     private static final int SHRINKAGE_MAX = 10;
@@ -41,8 +36,10 @@ final class BackupCoverage implements StateCodec.Records {
 
     static boolean replaces(PersistentState state, BackupFile file) throws IOException {
         BackupCoverage coverage = new BackupCoverage(state);
-        file.read(coverage);
-        if (coverage.items > SHRINKAGE_MAX * items(state)) {
+        file.read(coverage::add);
+        if (coverage.items
+                > SHRINKAGE_MAX
+                        * state.records().mapToLong(BackupCoverage::items).sum()) {
             return false;
         }
         if (coverage.related || coverage.items == 0) {
@@ -54,88 +51,30 @@ final class BackupCoverage implements StateCodec.Records {
     }
 
     /** Counts neither the administrator, whom every server has, nor overrides and drains, which end by themselves. */
-    private static long items(PersistentState state) {
-        return state.services().values().stream()
-                        .mapToLong(BackupCoverage::items)
-                        .sum()
-                + state.namespaces().size()
-                + state.traffic().size()
-                + state.configuration().size()
-                + state.accounts().users().minus(Account.ADMINISTRATOR).size();
+    private static long items(StoredRecord<?, ?> record) {
+        Object value = record.value();
+        if (value instanceof PersistentState.Service service) {
+            return service.instances().size() + (service.metadata() == null ? 0L : 1L);
+        }
+        boolean counts = value instanceof Namespace
+                || value instanceof ConfigEntry
+                || value instanceof Zone
+                || value instanceof TrafficRule
+                || value instanceof Account user && !user.name().equals(Account.ADMINISTRATOR);
+        return counts ? 1 : 0;
     }
 
-    private static long items(PersistentState.Service service) {
-        return service.instances().size() + (service.metadata() == null ? 0L : 1L);
-    }
-
-    @Override
-    public void service(ServiceKey key, PersistentState.Service service) {
-        items += items(service);
-    }
-
-    @Override
-    public void namespace(Namespace namespace) {
-        items++;
-    }
-
-    @Override
-    public void account(Account account) {
-        items += account.name().equals(Account.ADMINISTRATOR) ? 0 : 1;
+    private void add(StoredRecord<?, ?> record) {
+        items += items(record);
+        Object value = record.value();
         // The import command copies the hashes of all other users.
-        related |= account.name().equals(Account.ADMINISTRATOR)
-                && account.passwordHash().equals(state.accounts().passwordHash(account.name()));
+        if (value instanceof Account user && user.name().equals(Account.ADMINISTRATOR)) {
+            related |= user.passwordHash().equals(state.accounts().passwordHash(user.name()));
+        } else if (value instanceof ConfigEntry entry && record.key() instanceof ConfigKey key) {
+            ConfigEntry here = state.configuration().get(key);
+            related |= here != null && here.writeId() == entry.writeId();
+        } else if (value instanceof ConfigVersion || value instanceof GrayRelease || value instanceof ApiToken) {
+            related |= record.covers(state);
+        }
     }
-
-    @Override
-    public void config(ConfigKey key, ConfigEntry entry) {
-        items++;
-        ConfigEntry here = state.configuration().get(key);
-        related |= here != null && here.writeId() == entry.writeId();
-    }
-
-    @Override
-    public void version(ConfigVersion version) {
-        related |= version.equals(state.history().version(version.id()));
-    }
-
-    @Override
-    public void setting(String entry, String value) {}
-
-    @Override
-    public void role(String role) {}
-
-    @Override
-    public void token(ApiToken token) {
-        related |= state.accounts().has(token);
-    }
-
-    @Override
-    public void permission(Permission permission) {}
-
-    @Override
-    public void grayRelease(ConfigKey key, GrayRelease release) {
-        // Releases end, so only one that is still there tells something.
-        related |= release.equals(state.gray().of(key).named(release.name()));
-    }
-
-    @Override
-    public void drain(Drain drain) {}
-
-    @Override
-    public void zone(Zone zone) {
-        items++;
-    }
-
-    @Override
-    public void trafficRule(ServiceKey scope, TrafficRule rule) {
-        items++;
-    }
-
-    @Override
-    public void importMark(ImportMark mark) {
-        // Marks only describe other records.
-    }
-
-    @Override
-    public void key(SigningKey key) {}
 }

@@ -1,29 +1,20 @@
 package io.registry.server.storage;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.CountingStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
-import io.registry.server.core.model.account.Account;
-import io.registry.server.core.model.account.ApiToken;
-import io.registry.server.core.model.account.Permission;
-import io.registry.server.core.model.account.SigningKey;
-import io.registry.server.core.model.config.ConfigBytes;
-import io.registry.server.core.model.config.ConfigEntry;
-import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
-import io.registry.server.core.model.config.GrayRelease;
-import io.registry.server.core.model.naming.Drain;
-import io.registry.server.core.model.naming.Namespace;
-import io.registry.server.core.model.naming.TrafficRule;
-import io.registry.server.core.model.naming.Zone;
-import io.registry.server.core.persistent.ClusterSwitches;
+import io.registry.server.core.persistent.AccountStorage;
+import io.registry.server.core.persistent.AdminStorage;
 import io.registry.server.core.persistent.CommandCodec;
-import io.registry.server.core.persistent.ImportMark;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.ConfigStorage;
+import io.registry.server.core.persistent.NamingStorage;
 import io.registry.server.core.persistent.PersistentState;
-import io.registry.server.core.persistent.StateBytes;
+import io.registry.server.core.persistent.RecordKind;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficStorage;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -38,8 +29,11 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A verified backup file. The format is big-endian: the magic number {@code RGBACKUP}, the version (32 bits), the
@@ -173,152 +167,62 @@ public record BackupFile(
                 + counts.grayReleases() + " gray releases, and repeat later purges";
     }
 
-    /** Streams the records of the state. */
-    void read(StateCodec.Records records) throws IOException {
+    /** Streams the records of the state, except those that are valid only in the cluster that wrote them. */
+    void read(Consumer<StoredRecord<?, ?>> records) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             in.skipNBytes(stateOffset);
-            StateCodec.read(new Bounded(in, stateBytes), records);
+            StateCodec.read(new Bounded(in, stateBytes), record -> {
+                if (record.isPortable()) {
+                    records.accept(record);
+                }
+            });
         } catch (DecodeException e) {
             throw new UnusableBackupException(name + ": " + e.getMessage());
         }
     }
 
-    private static final class Counted implements StateCodec.Records {
+    private static final class Counted implements Consumer<StoredRecord<?, ?>> {
 
-        private long services;
+        private final Map<RecordKind<?, ?>, Long> records = new HashMap<>();
         private long instances;
         private long overrides;
-        private long namespaces;
-        private long switches;
-        private long users;
-        private long configuration;
-        private long tokens;
-        private long grayReleases;
-        private long drains;
-        private long versions;
         private long versionBytes;
         private long heapBytes;
-        private long count;
-        private final StateCommands changes = new StateCommands(change -> count++);
+        private long changes;
 
         @Override
-        public void service(ServiceKey key, PersistentState.Service service) {
-            services++;
-            instances += service.instances().size();
-            overrides += service.overrides().size();
-            heapBytes += StateBytes.service(key, service);
-            changes.service(key, service);
-        }
-
-        @Override
-        public void namespace(Namespace namespace) {
-            namespaces++;
-            heapBytes += StateBytes.namespace(namespace);
-            changes.namespace(namespace);
-        }
-
-        @Override
-        public void setting(String entry, String value) {
-            if (!ClusterSwitches.contains(entry)) {
-                switches++;
-                heapBytes += StateBytes.pair(entry, value);
+        public void accept(StoredRecord<?, ?> record) {
+            records.merge(record.kind(), 1L, Long::sum);
+            heapBytes += record.bytes();
+            changes += record.commands().count();
+            if (record.value() instanceof PersistentState.Service service) {
+                instances += service.instances().size();
+                overrides += service.overrides().size();
+            } else if (record.value() instanceof ConfigVersion version) {
+                versionBytes += CommandCodec.encode(new ConfigCommand.RestoreVersion(version)).length;
             }
-            changes.setting(entry, value);
         }
 
-        @Override
-        public void account(Account account) {
-            users++;
-            heapBytes += StateBytes.user(account);
-            changes.account(account);
-        }
-
-        @Override
-        public void role(String role) {
-            heapBytes += StateBytes.role(role);
-            changes.role(role);
-        }
-
-        @Override
-        public void token(ApiToken token) {
-            tokens++;
-            heapBytes += StateBytes.token(token);
-            changes.token(token);
-        }
-
-        @Override
-        public void permission(Permission permission) {
-            heapBytes += StateBytes.permission(permission);
-            changes.permission(permission);
-        }
-
-        @Override
-        public void grayRelease(ConfigKey key, GrayRelease release) {
-            grayReleases++;
-            heapBytes += ConfigBytes.grayRelease(key, release);
-            changes.grayRelease(key, release);
-        }
-
-        @Override
-        public void drain(Drain drain) {
-            drains++;
-            heapBytes += StateBytes.drain(drain);
-            changes.drain(drain);
-        }
-
-        @Override
-        public void version(ConfigVersion version) {
-            versions++;
-            versionBytes += CommandCodec.encode(new PersistentCommand.RestoreVersion(version)).length;
-            changes.version(version);
-        }
-
-        @Override
-        public void zone(Zone zone) {
-            heapBytes += StateBytes.zone(zone);
-            changes.zone(zone);
-        }
-
-        @Override
-        public void trafficRule(ServiceKey scope, TrafficRule rule) {
-            heapBytes += StateBytes.trafficRule(scope);
-            changes.trafficRule(scope, rule);
-        }
-
-        @Override
-        public void importMark(ImportMark mark) {
-            heapBytes += StateBytes.importMark(mark);
-            changes.importMark(mark);
-        }
-
-        @Override
-        public void key(SigningKey key) {
-            changes.key(key);
-        }
-
-        @Override
-        public void config(ConfigKey key, ConfigEntry entry) {
-            configuration++;
-            heapBytes += ConfigBytes.config(key, entry);
-            changes.config(key, entry);
+        private long count(RecordKind<?, ?> kind) {
+            return records.getOrDefault(kind, 0L);
         }
 
         private BackupCounts tally() {
             return new BackupCounts(
-                    services,
+                    count(NamingStorage.SERVICES),
                     instances,
                     overrides,
-                    namespaces,
-                    switches,
-                    users,
-                    configuration,
-                    tokens,
-                    grayReleases,
-                    drains,
-                    versions,
+                    count(AdminStorage.NAMESPACES),
+                    count(AdminStorage.SWITCHES),
+                    count(AccountStorage.USERS),
+                    count(ConfigStorage.ENTRIES),
+                    count(AccountStorage.TOKENS),
+                    count(ConfigStorage.GRAY_RELEASES),
+                    count(TrafficStorage.DRAINS),
+                    count(ConfigStorage.VERSIONS),
                     versionBytes,
                     heapBytes,
-                    count);
+                    changes);
         }
     }
 

@@ -2,38 +2,27 @@ package io.registry.server.storage;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.api.model.Instance;
-import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.account.Account;
-import io.registry.server.core.model.account.ApiToken;
-import io.registry.server.core.model.account.Permission;
-import io.registry.server.core.model.account.SigningKey;
-import io.registry.server.core.model.config.ConfigEntry;
-import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
-import io.registry.server.core.model.config.GrayRelease;
-import io.registry.server.core.model.naming.Drain;
-import io.registry.server.core.model.naming.Namespace;
-import io.registry.server.core.model.naming.TrafficRule;
-import io.registry.server.core.model.naming.Zone;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ImportMark;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,12 +116,12 @@ public final class Restore {
         List<PersistentCommand> ofUsers = new ArrayList<>();
         List<PersistentCommand> permissions = new ArrayList<>();
         List<PersistentCommand> administrator = new ArrayList<>();
-        file.read(new StateCommands(command -> {
-            if (command instanceof PersistentCommand.BindRole || command instanceof PersistentCommand.CreateToken) {
+        file.read(record -> record.commands().forEachOrdered(command -> {
+            if (command instanceof AccountCommand.BindRole || command instanceof AccountCommand.CreateToken) {
                 ofUsers.add(command);
-            } else if (command instanceof PersistentCommand.Grant) {
+            } else if (command instanceof AccountCommand.Grant) {
                 permissions.add(command);
-            } else if (command instanceof PersistentCommand.PutUser user
+            } else if (command instanceof AccountCommand.PutUser user
                     && user.name().equals(Account.ADMINISTRATOR)
                     && present.accounts().user(Account.ADMINISTRATOR) != null) {
                 administrator.add(command);
@@ -179,15 +168,15 @@ public final class Restore {
 
         void trimHistory(long bytesMax) {
             finish();
-            var unused = await(log.propose(new PersistentCommand.TrimHistory(0, bytesMax, log.historyRules())));
+            var unused = await(log.propose(new ConfigCommand.TrimHistory(0, bytesMax, log.historyRules())));
         }
 
         void propose(PersistentCommand change) {
-            int length = change instanceof PersistentCommand.PutConfig put
+            int length = change instanceof ConfigCommand.PutConfig put
                     ? put.entry().text().length()
-                    : change instanceof PersistentCommand.RestoreVersion restore
+                    : change instanceof ConfigCommand.RestoreVersion restore
                             ? restore.version().entry().text().length()
-                            : change instanceof PersistentCommand.RestoreGray gray
+                            : change instanceof ConfigCommand.RestoreGray gray
                                     ? gray.release().entry().text().length()
                                     : 0;
             while (pending.size() == WINDOW || !pending.isEmpty() && characters + length > WINDOW_CHARACTERS) {
@@ -248,21 +237,10 @@ public final class Restore {
     }
 
     /** Checks that the current state is a subset of the backup. */
-    private static final class Comparison implements StateCodec.Records {
+    private static final class Comparison implements Consumer<StoredRecord<?, ?>> {
 
         private final PersistentState present;
-        private int services;
-        private int namespaces;
-        private int switches;
-        private int users;
-        private int permissions;
-        private int roles;
-        private int tokens;
-        private int configuration;
-        private int grayReleases;
-        private int drains;
-        private int importMarks;
-        private int traffic;
+        private long covered;
         private @Nullable Account firstAdministrator;
         private boolean hasAdministrator;
 
@@ -271,18 +249,10 @@ public final class Restore {
         }
 
         boolean fits() {
-            return services == present.services().size()
-                    && namespaces == present.namespaces().size()
-                    && switches == present.switches().size()
-                    && users == usersOf(present)
-                    && roles == present.accounts().definedRoles().size()
-                    && tokens == present.accounts().tokens().size()
-                    && permissions == present.accounts().permissions().size()
-                    && configuration == present.configuration().size()
-                    && grayReleases == present.gray().size()
-                    && drains == present.drains().size()
-                    && traffic == present.traffic().size()
-                    && importMarks == present.importMarks().size();
+            return covered
+                    == present.records()
+                            .filter(record -> record.isPortable() && !isOverwritten(record))
+                            .count();
         }
 
         /** Returns what deletes or demotes the new cluster's administrator, if others have replaced it in the backup. */
@@ -292,144 +262,28 @@ public final class Restore {
                 return null;
             }
             if (firstAdministrator == null) {
-                return new PersistentCommand.DeleteUser(Account.ADMINISTRATOR);
+                return new AccountCommand.DeleteUser(Account.ADMINISTRATOR);
             }
-            return firstAdministrator.isAdministrator()
-                    ? null
-                    : new PersistentCommand.DemoteUser(Account.ADMINISTRATOR);
+            return firstAdministrator.isAdministrator() ? null : new AccountCommand.DemoteUser(Account.ADMINISTRATOR);
         }
 
-        /** Excludes the administrator, which every new cluster has and the backup overwrites. */
-        private static long usersOf(PersistentState state) {
-            return state.accounts().users().keySet().stream()
-                    .filter(name -> !name.equals(Account.ADMINISTRATOR))
-                    .count();
+        /** A backup overwrites the history, and the administrator that every new cluster has. */
+        private static boolean isOverwritten(StoredRecord<?, ?> record) {
+            return record.value() instanceof ConfigVersion
+                    || record.value() instanceof Account user && user.name().equals(Account.ADMINISTRATOR);
         }
 
         @Override
-        public void service(ServiceKey key, PersistentState.Service service) {
-            PersistentState.Service here = present.services().get(key);
-            if (here != null
-                    && (here.metadata() == null || here.metadata().equals(service.metadata()))
-                    && service.clusters().entrySet().containsAll(here.clusters().entrySet())
-                    && service.overrides()
-                            .entrySet()
-                            .containsAll(here.overrides().entrySet())
-                    && here.instances().entrySet().stream().allMatch(each -> isIn(service, each))) {
-                services++;
+        public void accept(StoredRecord<?, ?> record) {
+            if (record.value() instanceof Account user) {
+                hasAdministrator |= user.isAdministrator();
+                if (user.name().equals(Account.ADMINISTRATOR)) {
+                    firstAdministrator = user;
+                }
             }
-        }
-
-        /** Ignores health, which active checks may have changed since the backup. */
-        private static boolean isIn(PersistentState.Service service, Map.Entry<String, Instance> each) {
-            Instance kept = service.instances().get(each.getKey());
-            return kept != null && kept.withHealthy(each.getValue().healthy()).equals(each.getValue());
-        }
-
-        @Override
-        public void namespace(Namespace namespace) {
-            if (namespace.equals(present.namespaces().get(namespace.id()))) {
-                namespaces++;
+            if (!isOverwritten(record) && record.covers(present)) {
+                covered++;
             }
-        }
-
-        @Override
-        public void setting(String entry, String value) {
-            if (value.equals(present.switches().get(entry))) {
-                switches++;
-            }
-        }
-
-        @Override
-        public void account(Account account) {
-            hasAdministrator |= account.isAdministrator();
-            if (account.name().equals(Account.ADMINISTRATOR)) {
-                firstAdministrator = account;
-            }
-            Account here = present.accounts().user(account.name());
-            if (here != null
-                    && !here.name().equals(Account.ADMINISTRATOR)
-                    && here.passwordHash().equals(account.passwordHash())
-                    && account.roles().containsAll(here.roles())) {
-                users++;
-            }
-        }
-
-        @Override
-        public void role(String role) {
-            if (present.accounts().definedRoles().contains(role)) {
-                roles++;
-            }
-        }
-
-        @Override
-        public void token(ApiToken token) {
-            if (present.accounts().has(token)) {
-                tokens++;
-            }
-        }
-
-        @Override
-        public void permission(Permission permission) {
-            if (present.accounts().permissions().contains(permission)) {
-                permissions++;
-            }
-        }
-
-        @Override
-        public void config(ConfigKey key, ConfigEntry entry) {
-            ConfigEntry here = present.configuration().get(key);
-            if (here != null
-                    && here.md5().equals(entry.md5())
-                    && (here.description().isEmpty() || here.description().equals(entry.description()))
-                    && entry.tags().containsAll(here.tags())) {
-                configuration++;
-            }
-        }
-
-        @Override
-        public void grayRelease(ConfigKey key, GrayRelease release) {
-            if (release.equals(present.gray().of(key).named(release.name()))) {
-                grayReleases++;
-            }
-        }
-
-        @Override
-        public void drain(Drain drain) {
-            if (drain.equals(present.drains().get(drain.id()))) {
-                drains++;
-            }
-        }
-
-        @Override
-        public void version(ConfigVersion version) {
-            // If the backup has versions, they replace the present ones.
-        }
-
-        @Override
-        public void zone(Zone zone) {
-            if (zone.equals(present.traffic().zones().get(zone.name()))) {
-                traffic++;
-            }
-        }
-
-        @Override
-        public void trafficRule(ServiceKey scope, TrafficRule rule) {
-            if (rule.equals(present.traffic().rules().get(scope))) {
-                traffic++;
-            }
-        }
-
-        @Override
-        public void importMark(ImportMark mark) {
-            if (mark.equals(present.importMarks().get(mark.item()))) {
-                importMarks++;
-            }
-        }
-
-        @Override
-        public void key(SigningKey key) {
-            // Backups contain no signing keys.
         }
     }
 }

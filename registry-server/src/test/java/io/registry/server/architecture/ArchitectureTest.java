@@ -95,7 +95,13 @@ class ArchitectureTest {
             SERVER + "peer.StreamCodecs",
             SERVER + "core.persistent.CommandCodec",
             SERVER + "core.persistent.StateCodec",
-            SERVER + "core.persistent.ValueCodecs",
+            SERVER + "core.persistent.CommandKind",
+            SERVER + "core.persistent.RecordKind",
+            SERVER + "core.persistent.AccountStorage",
+            SERVER + "core.persistent.AdminStorage",
+            SERVER + "core.persistent.ConfigStorage",
+            SERVER + "core.persistent.NamingStorage",
+            SERVER + "core.persistent.TrafficStorage",
             SERVER + "raft.port.RaftPortMessages");
 
     private static final JavaClasses MODULE = new ClassFileImporter()

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.LateLog;
 import io.registry.server.core.model.account.Account;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ class AdminBootstrapTest {
     void existingAdministratorIsUnchanged() {
         assertThat(member("a given one", false).complete()).isTrue();
         String hash = administrator().passwordHash();
-        store.apply(new PersistentCommand.BindRole("r", Account.ADMINISTRATOR));
+        store.apply(new AccountCommand.BindRole("r", Account.ADMINISTRATOR));
 
         assertThat(member("", false).complete()).isTrue();
         assertThat(member("a given one", true).complete()).isTrue();

@@ -8,7 +8,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
 import io.registry.server.core.model.account.Account;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
@@ -82,7 +82,7 @@ class LoginsTest {
 
     @BeforeEach
     void makeUsers() {
-        store.apply(new PersistentCommand.FoundAccess("nacos", passwords.hash(RIGHT), secrets.signingKey(1)));
+        store.apply(new AccountCommand.FoundAccess("nacos", passwords.hash(RIGHT), secrets.signingKey(1)));
         Tokens tokens = new Tokens(store, List.of(), Duration.ofHours(1), () -> 1);
         logins = new Logins(store, passwords, tokens, external, secrets, nanos::get);
     }
@@ -137,7 +137,7 @@ class LoginsTest {
         CompletableFuture<Account> early =
                 CompletableFuture.supplyAsync(() -> logins.account("late", RIGHT, "10.0.0.1"), threads);
         Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
-        store.apply(new PersistentCommand.PutUser("late", passwords.hash(RIGHT), null));
+        store.apply(new AccountCommand.PutUser("late", passwords.hash(RIGHT), null));
         Future<Account> sharing = joinComparison("late");
         passwords.gate.countDown();
 
@@ -164,7 +164,7 @@ class LoginsTest {
                 CompletableFuture.supplyAsync(() -> logins.account("nacos", RIGHT, "10.0.0.1"), threads);
         Await.until("it is compared", MAX_WAIT, () -> passwords.compared.get() == 1);
 
-        store.apply(new PersistentCommand.PutUser("nacos", passwords.hash("another"), null));
+        store.apply(new AccountCommand.PutUser("nacos", passwords.hash("another"), null));
         passwords.gate.countDown();
 
         assertThat(login.join()).isNull();
@@ -225,7 +225,7 @@ class LoginsTest {
 
         assertThat(passwords.compared).hasValue(2);
         assertThat(logins.account("nacos", RIGHT, "10.0.0.1")).isNotNull();
-        store.apply(new PersistentCommand.PutUser("nacos", passwords.hash("nacos"), null));
+        store.apply(new AccountCommand.PutUser("nacos", passwords.hash("nacos"), null));
         assertThat(logins.account("nacos", "nacos", "10.0.0.1")).isNotNull();
     }
 
@@ -258,7 +258,7 @@ class LoginsTest {
         }
         assertRefused("nacos", "guess", "10.0.0.2");
 
-        store.apply(new PersistentCommand.PutUser("nacos", passwords.hash("another"), null));
+        store.apply(new AccountCommand.PutUser("nacos", passwords.hash("another"), null));
 
         assertThat(logins.account("nacos", "another", "10.0.0.1")).isNotNull();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.core.LateLog;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Permission;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.HashSet;
@@ -32,7 +32,7 @@ class TokensAndExternalUsersTest {
 
     @BeforeEach
     void found() {
-        store.apply(new PersistentCommand.FoundAccess("nacos", "hash", secrets.signingKey(now.get())));
+        store.apply(new AccountCommand.FoundAccess("nacos", "hash", secrets.signingKey(now.get())));
     }
 
     private static <T extends @Nullable Object> T done(CompletionStage<T> stage) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.SigningKey;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ class TokensTest {
 
     @BeforeEach
     void found() {
-        store.apply(new PersistentCommand.FoundAccess("nacos", "a hash", secrets.signingKey(1)));
+        store.apply(new AccountCommand.FoundAccess("nacos", "a hash", secrets.signingKey(1)));
         nacos = Objects.requireNonNull(store.state().accounts().user("nacos"));
     }
 
@@ -72,7 +72,7 @@ class TokensTest {
         String token = tokens.issue(nacos);
         assertThat(tokens.check(token).problem()).isNull();
 
-        store.apply(new PersistentCommand.RotateKeys(secrets.signingKey(2), wallMillis.get()));
+        store.apply(new AccountCommand.RotateKeys(secrets.signingKey(2), wallMillis.get()));
 
         assertThat(tokens.check(token).problem()).isEqualTo("Invalid signature");
         assertThat(tokens.check(tokens.issue(nacos)).problem()).isNull();

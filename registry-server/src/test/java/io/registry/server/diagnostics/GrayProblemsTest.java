@@ -7,7 +7,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.WriteContext;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,14 +31,14 @@ class GrayProblemsTest {
                 .extracting(Problem::text)
                 .containsExactly(
                         "The gray release x of a in G began 7 days ago. Its clients do not get edits of the entry.");
-        store.apply(new PersistentCommand.StopGray(KEY, "x", null, stamp(WEEK + 3)));
+        store.apply(new ConfigCommand.StopGray(KEY, "x", null, stamp(WEEK + 3)));
         assertThat(problems(3 * WEEK)).isEmpty();
     }
 
     private void release(String percent, long atMillis) {
         var edit = new ConfigEdit("text", "md5", null, "", null, "", null, null);
         var rule = new GrayRule("x", GrayRule.Kind.PERCENT, percent);
-        store.apply(new PersistentCommand.PublishGray(KEY, "x", rule, edit, null, stamp(atMillis)));
+        store.apply(new ConfigCommand.PublishGray(KEY, "x", rule, edit, null, stamp(atMillis)));
     }
 
     private static WriteContext stamp(long atMillis) {

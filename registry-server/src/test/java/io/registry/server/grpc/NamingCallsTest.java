@@ -15,7 +15,7 @@ import io.registry.proto.payload.WireInstance;
 import io.registry.server.auth.Credentials;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.model.naming.ServiceMetadata;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +37,8 @@ class NamingCallsTest {
                 .toCompletableFuture()
                 .join();
         Instance other = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
-        core.services.changed(core.store
-                .apply(new PersistentCommand.PutInstance(orders, other))
-                .change());
+        core.services.changed(
+                core.store.apply(new NamingCommand.PutInstance(orders, other)).change());
         assertThat(core.services.hidden(orders)).containsOnlyKeys(connection.client());
 
         calls.instance(caller, leaving("10.0.0.1")).toCompletableFuture().join();
@@ -51,9 +50,8 @@ class NamingCallsTest {
     @Test
     void invalidAddressIsRejectedBeforeTheRaftLog() {
         Instance there = new Instance("", "10.0.0.9", 90, 1, true, true, false, "DEFAULT", Map.of());
-        core.services.changed(core.store
-                .apply(new PersistentCommand.PutInstance(orders, there))
-                .change());
+        core.services.changed(
+                core.store.apply(new NamingCommand.PutInstance(orders, there)).change());
 
         assertThatThrownBy(() -> calls.instance(caller, leaving("1".repeat(100_000))))
                 .isInstanceOf(RegistryException.class)
@@ -66,7 +64,7 @@ class NamingCallsTest {
         for (int i = 0; i < 21_000; i++) {
             ServiceKey service = new ServiceKey("public", "G", name + i);
             core.services.changed(core.store
-                    .apply(new PersistentCommand.PutService(service, ServiceMetadata.plain(false)))
+                    .apply(new NamingCommand.PutService(service, ServiceMetadata.plain(false)))
                     .change());
         }
 

@@ -6,7 +6,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.core.CoreFixture;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.service.Selection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class OutboundBudgetTest {
                 "", "127.1.0." + number, 80, 1, true, true, false, "DEFAULT", Map.of("pad", "x".repeat(950)));
         node.core.loop.post(() -> node.core.services.changed(node.core
                 .store
-                .apply(new PersistentCommand.PutInstance(service, instance))
+                .apply(new NamingCommand.PutInstance(service, instance))
                 .change()));
     }
 

@@ -10,7 +10,7 @@ import io.registry.server.auth.Principal;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.service.Selection;
 import java.time.Duration;
 import java.util.Set;
@@ -36,8 +36,8 @@ class RightsWatchTest {
     }
 
     private void user(String name) {
-        node.core.store.apply(new PersistentCommand.PutUser(name, "hash", null));
-        node.core.store.apply(new PersistentCommand.BindRole(Account.ADMIN_ROLE, name));
+        node.core.store.apply(new AccountCommand.PutUser(name, "hash", null));
+        node.core.store.apply(new AccountCommand.BindRole(Account.ADMIN_ROLE, name));
     }
 
     @BeforeEach
@@ -63,7 +63,7 @@ class RightsWatchTest {
     @Test
     void aConnectionClosesWhenItsApiTokenExpires() {
         ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, node.core.time.wallMillis() + 10_000, 0);
-        node.core.store.apply(new PersistentCommand.CreateToken(token));
+        node.core.store.apply(new AccountCommand.CreateToken(token));
         connect(Principal.of(token));
         connect(Principal.user("bob"));
         node.core.time.advance(EVERY.multipliedBy(9));
@@ -77,14 +77,14 @@ class RightsWatchTest {
     @Test
     void aSubscriptionOutlastsItsRevokedTokenOnlyIfTheLastCallerMayHaveIt() {
         ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, 0, 0);
-        node.core.store.apply(new PersistentCommand.CreateToken(token));
-        node.core.store.apply(new PersistentCommand.PutUser("guest", "hash", null));
+        node.core.store.apply(new AccountCommand.CreateToken(token));
+        node.core.store.apply(new AccountCommand.PutUser("guest", "hash", null));
         node.core.time.advance(EVERY.multipliedBy(5));
         connect(Principal.of(token)).usedBy(Principal.user("guest"));
         Connection permitted = connect(Principal.of(token));
         permitted.usedBy(Principal.user("alice"));
 
-        node.core.store.apply(new PersistentCommand.RevokeToken(token.id()));
+        node.core.store.apply(new AccountCommand.RevokeToken(token.id()));
         node.core.time.advance(EVERY.multipliedBy(3));
 
         assertThat(node.manager.all()).filteredOn(Connection::registered).containsExactly(permitted);
@@ -123,7 +123,7 @@ class RightsWatchTest {
         node.core.time.advance(EVERY.multipliedBy(5));
         assertThat(node.manager.count()).isEqualTo(2_501);
 
-        node.core.store.apply(new PersistentCommand.RemoveUser("bob"));
+        node.core.store.apply(new AccountCommand.RemoveUser("bob"));
         node.core.time.advance(EVERY.multipliedBy(10));
 
         assertThat(node.manager.count()).isOne();

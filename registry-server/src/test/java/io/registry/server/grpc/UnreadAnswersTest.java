@@ -19,7 +19,7 @@ import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.command.Readiness;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.net.ip.IpNetworks;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,7 +79,7 @@ class UnreadAnswersTest {
         for (int i = 0; i < 1_000; i++) {
             Instance instance = new Instance("", "10.0.0." + i, 80, 1, true, true, false, "DEFAULT", metadata);
             core.services.changed(core.store
-                    .apply(new PersistentCommand.PutInstance(large, instance))
+                    .apply(new NamingCommand.PutInstance(large, instance))
                     .change());
         }
         server.start();
@@ -151,7 +151,7 @@ class UnreadAnswersTest {
         for (int i = 0; i < 12; i++) {
             Instance instance = new Instance("", "10.0.1." + i, 80, 1, true, true, false, "DEFAULT", Map.of());
             core.services.changed(core.store
-                    .apply(new PersistentCommand.PutInstance(CoreFixture.service("large"), instance))
+                    .apply(new NamingCommand.PutInstance(CoreFixture.service("large"), instance))
                     .change());
             answers.add(ask("large"));
             assertThat(ask("small").read()).contains("\"hosts\":[]");

@@ -15,6 +15,7 @@ import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.HealthCheck;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.diagnostics.CheckResults;
@@ -98,7 +99,7 @@ class HealthChecksTest {
 
     private void put(ServiceKey service, String ip, boolean healthy) {
         Instance persistent = new Instance("", ip, 80, 1, healthy, true, false, "DEFAULT", Map.of());
-        kept.propose(new PersistentCommand.PutInstance(service, persistent));
+        kept.propose(new NamingCommand.PutInstance(service, persistent));
     }
 
     private boolean healthy(ServiceKey service) {
@@ -203,10 +204,10 @@ class HealthChecksTest {
         assertThat(checks.checks()).isEqualTo(1);
         assertThat(healthy(orders)).isFalse();
         assertThat(healthy(stock)).isFalse();
-        kept.propose(new PersistentCommand.RemoveInstance(orders, "10.0.0.1", 80));
+        kept.propose(new NamingCommand.RemoveInstance(orders, "10.0.0.1", 80));
         pass(1);
         assertThat(checks.checks()).isEqualTo(1);
-        kept.propose(new PersistentCommand.RemoveInstance(stock, "10.0.0.1", 80));
+        kept.propose(new NamingCommand.RemoveInstance(stock, "10.0.0.1", 80));
         pass(1);
         assertThat(checks.checks()).isZero();
     }
@@ -215,14 +216,14 @@ class HealthChecksTest {
     void probesFollowTheClustersCheckSettings() {
         put(orders, "10.0.0.1", true);
         pass(1);
-        kept.propose(new PersistentCommand.PutCluster(
+        kept.propose(new NamingCommand.PutCluster(
                 orders, false, "DEFAULT", new ClusterConfig(80, true, HealthCheck.NONE, Map.of())));
         pass(20);
         assertThat(asked).isEmpty();
 
         HealthCheck http = new HealthCheck(HealthCheck.Type.HTTP, "/p", "", 204);
-        kept.propose(new PersistentCommand.PutCluster(
-                orders, false, "DEFAULT", new ClusterConfig(8081, false, http, Map.of())));
+        kept.propose(
+                new NamingCommand.PutCluster(orders, false, "DEFAULT", new ClusterConfig(8081, false, http, Map.of())));
         pass(20);
         assertThat(asked).isNotEmpty().containsOnly(new HealthProbe.Target("10.0.0.1", 8081, http));
     }

@@ -9,9 +9,13 @@ import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AccountCommand;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.TrafficCommand;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.raft.port.RaftPortMessages;
@@ -31,10 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ClusterLevelTest {
 
-    private static final PersistentCommand DRAIN = new PersistentCommand.PutDrain(
+    private static final PersistentCommand DRAIN = new TrafficCommand.PutDrain(
             new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
 
-    private static final PersistentCommand ROLE = new PersistentCommand.DefineRole("apps");
+    private static final PersistentCommand ROLE = new AccountCommand.DefineRole("apps");
 
     @TempDir
     Path directory;
@@ -81,13 +85,13 @@ class ClusterLevelTest {
             old.fixture().insist(DRAIN);
             ConfigKey key = new ConfigKey("", "g", "a");
             Map.of(
-                            new PersistentCommand.CreateNamespace(new Namespace("a", "a", "")),
+                            new AdminCommand.CreateNamespace(new Namespace("a", "a", "")),
                             2,
                             LogFixture.text("large", 1 << 20, 1),
                             3,
-                            new PersistentCommand.PurgeHistory(key, 1),
+                            new ConfigCommand.PurgeHistory(key, 1),
                             7,
-                            new PersistentCommand.DeleteConfig(
+                            new ConfigCommand.DeleteConfig(
                                     key, new WriteContext("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")),
                             7,
                             ROLE,

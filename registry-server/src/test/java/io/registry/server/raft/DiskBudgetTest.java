@@ -9,7 +9,9 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -82,7 +84,7 @@ class DiskBudgetTest {
             assertThat(entries).isPositive();
 
             for (int i = 0; i < entries; i++) {
-                assertThat(log.propose(new PersistentCommand.RemoveConfig(new ConfigKey("", "g", "entry" + i))))
+                assertThat(log.propose(new ConfigCommand.RemoveConfig(new ConfigKey("", "g", "entry" + i))))
                         .isEqualTo(CommandResult.DONE);
             }
 
@@ -236,7 +238,7 @@ class DiskBudgetTest {
 
     private static PersistentCommand versioned(int version, long bytesMax) {
         String text = version + "x".repeat(900_000);
-        return new PersistentCommand.PublishConfig(
+        return new ConfigCommand.PublishConfig(
                 new ConfigKey("", "g", "entry"),
                 new ConfigEdit(text, "md5-" + version, null, "", null, "", null, null),
                 null,
@@ -262,7 +264,7 @@ class DiskBudgetTest {
         try (SmallDisk disk = SmallDisk.of(directory.resolve("disk"), 24 * MB)) {
             try (LogFixture log = LogFixture.open(config(disk.path(), 8 * MB))) {
                 log.register(1, 100);
-                log.propose(new PersistentCommand.SetSwitch("check", "true"));
+                log.propose(new AdminCommand.SetSwitch("check", "true"));
             }
             // Enough for a lock file and a vote, but not for a segment.
             Path spare = Files.write(disk.path().resolve("spare"), new byte[16 << 10]);

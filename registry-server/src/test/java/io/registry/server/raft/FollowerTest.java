@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortServer;
@@ -74,13 +74,13 @@ class FollowerTest {
         Namespace namespace = new Namespace("dev", "Development", "");
         follower.proxy.delay(Duration.ofMillis(100));
 
-        assertThat(leader.fixture().propose(new PersistentCommand.CreateNamespace(namespace)))
+        assertThat(leader.fixture().propose(new AdminCommand.CreateNamespace(namespace)))
                 .isEqualTo(CommandResult.DONE);
-        assertThat(follower.fixture().propose(new PersistentCommand.CreateNamespace(namespace)))
+        assertThat(follower.fixture().propose(new AdminCommand.CreateNamespace(namespace)))
                 .isEqualTo(CommandResult.CONFLICT);
-        assertThat(follower.fixture().propose(new PersistentCommand.RemoveNamespace("dev")))
+        assertThat(follower.fixture().propose(new AdminCommand.RemoveNamespace("dev")))
                 .isEqualTo(CommandResult.DONE);
-        assertThat(other.fixture().propose(new PersistentCommand.UpdateNamespace(namespace)))
+        assertThat(other.fixture().propose(new AdminCommand.UpdateNamespace(namespace)))
                 .isEqualTo(CommandResult.ABSENT);
 
         leader.fixture().insist(LogFixture.put(1));

@@ -8,7 +8,7 @@ import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandCodec;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
@@ -233,13 +233,13 @@ class LogErasureTest {
     private void leak(LogFixture log) {
         for (String text : List.of("password: " + MARKER, "changed")) {
             var edit = new ConfigEdit(text, "md5-" + ++writes, null, "", null, "", null, null);
-            log.insist(new PersistentCommand.PublishConfig(
+            log.insist(new ConfigCommand.PublishConfig(
                     KEY, edit, null, new WriteContext("", "", writes, writes, 30, 1 << 20)));
         }
     }
 
     private void purge(LogFixture log, ConfigKey key) {
-        log.insist(new PersistentCommand.PurgeHistory(key, ++writes));
+        log.insist(new ConfigCommand.PurgeHistory(key, ++writes));
     }
 
     private static void awaitErased(Path data) {

@@ -10,6 +10,8 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
@@ -167,12 +169,12 @@ final class LogFixture implements AutoCloseable {
 
     static PersistentCommand put(int port) {
         Instance instance = Instance.builder("10.0.0.1", port).ephemeral(false).build();
-        return new PersistentCommand.PutInstance(SERVICE, instance);
+        return new NamingCommand.PutInstance(SERVICE, instance);
     }
 
     /** Returns a command that sets a configuration text of so many bytes, different for each version. */
     static PersistentCommand text(String dataId, int bytes, int version) {
-        return new PersistentCommand.PutConfig(
+        return new ConfigCommand.PutConfig(
                 new ConfigKey("", "g", dataId),
                 new ConfigEntry("x".repeat(bytes), "md5-" + version, "text", "", "", 0, 0, version),
                 null);

@@ -8,6 +8,8 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AdminCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
@@ -52,7 +54,7 @@ class RaftLogTest {
         PersistentState before;
         try (LogFixture log = LogFixture.open(directory)) {
             log.register(1, 300);
-            log.propose(new PersistentCommand.PutNamespace(new Namespace("dev", "Development", "")));
+            log.propose(new AdminCommand.PutNamespace(new Namespace("dev", "Development", "")));
             before = log.state();
         }
 
@@ -85,7 +87,7 @@ class RaftLogTest {
         Instance instance = Instance.builder("10.0.0.1", 80).ephemeral(false).build();
         try (LogFixture log = LogFixture.open(directory)) {
             log.propose(LogFixture.put(80));
-            log.propose(new PersistentCommand.PutInstance(stock, instance));
+            log.propose(new NamingCommand.PutInstance(stock, instance));
         }
 
         try (LogFixture again = LogFixture.open(
@@ -181,7 +183,7 @@ class RaftLogTest {
         try (LogFixture log = LogFixture.open(directory)) {
             Namespace namespace = new Namespace("dev", "x".repeat(LogSizes.ENTRY_BYTES_MAX), "");
 
-            assertThatThrownBy(() -> log.propose(new PersistentCommand.PutNamespace(namespace)))
+            assertThatThrownBy(() -> log.propose(new AdminCommand.PutNamespace(namespace)))
                     .isInstanceOfSatisfying(
                             RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVER_LIMIT));
 

@@ -20,8 +20,11 @@ import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AccountCommand;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.ClusterSwitches;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -31,6 +34,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.persistent.StateCodec;
+import io.registry.server.core.persistent.TrafficCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -83,17 +87,17 @@ class BackupFileTest {
     void aRestoreDoesNotBringBackARetiredAdministrator() throws IOException {
         SigningKey key = new SigningKey("k", "b25l", 1, 0);
         for (PersistentCommand retirement :
-                List.of(new PersistentCommand.DemoteUser("nacos"), new PersistentCommand.DeleteUser("nacos"))) {
+                List.of(new AccountCommand.DemoteUser("nacos"), new AccountCommand.DeleteUser("nacos"))) {
             PersistentStore saved = new PersistentStore();
             List.of(
-                            new PersistentCommand.FoundAccess("nacos", "shared", key),
-                            new PersistentCommand.PutUser("ann", "hash", null),
-                            new PersistentCommand.BindRole("ROLE_ADMIN", "ann"),
-                            new PersistentCommand.CreateToken(new ApiToken("id", "ann", "ci", "hash", true, 1, 2, 3)),
+                            new AccountCommand.FoundAccess("nacos", "shared", key),
+                            new AccountCommand.PutUser("ann", "hash", null),
+                            new AccountCommand.BindRole("ROLE_ADMIN", "ann"),
+                            new AccountCommand.CreateToken(new ApiToken("id", "ann", "ci", "hash", true, 1, 2, 3)),
                             retirement)
                     .forEach(saved::apply);
             PersistentStore store = new PersistentStore();
-            store.apply(new PersistentCommand.FoundAccess("nacos", "new", key));
+            store.apply(new AccountCommand.FoundAccess("nacos", "new", key));
 
             restore(check(bytes(saved.state())), store, Long.MAX_VALUE);
 
@@ -106,7 +110,7 @@ class BackupFileTest {
         ConfigKey key = new ConfigKey("", "G", "a");
         PersistentState saved = edited(key, 20).state();
         PersistentStore store = edited(new ConfigKey("", "G", "gone"), 2);
-        store.apply(new PersistentCommand.DeleteConfig(
+        store.apply(new ConfigCommand.DeleteConfig(
                 new ConfigKey("", "G", "gone"), new WriteContext("", "", 9, 9, 30, 1 << 20)));
 
         restore(check(bytes(saved)), store, Long.MAX_VALUE);
@@ -144,8 +148,7 @@ class BackupFileTest {
                 new ConfigEdit("text 1", "md5-1", null, "", null, "", null, List.of("tag", "newer")))) {
             PersistentStore store = edited(key, 1);
             BackupFile file = check(bytes(store.state()));
-            store.apply(
-                    new PersistentCommand.PublishConfig(key, later, null, new WriteContext("", "", 9, 9, 30, 1 << 20)));
+            store.apply(new ConfigCommand.PublishConfig(key, later, null, new WriteContext("", "", 9, 9, 30, 1 << 20)));
             PersistentState before = store.state();
 
             assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
@@ -158,7 +161,7 @@ class BackupFileTest {
         PersistentStore store = new PersistentStore();
         for (int i = 1; i <= times; i++) {
             ConfigEdit edit = new ConfigEdit("text " + i, "md5-" + i, null, "", null, "", "about", List.of("tag"));
-            store.apply(new PersistentCommand.PublishConfig(
+            store.apply(new ConfigCommand.PublishConfig(
                     key, edit, null, new WriteContext("ann", "127.0.0.1", i, i, 30, 1 << 20)));
         }
         return store;
@@ -195,7 +198,7 @@ class BackupFileTest {
         PersistentStore store = new PersistentStore();
         for (int i = 0; store.bytes() < heap * percent / 100; i++) {
             ConfigEdit edit = new ConfigEdit(text, "md5", null, "", null, "", null, null);
-            store.apply(new PersistentCommand.PublishConfig(
+            store.apply(new ConfigCommand.PublishConfig(
                     new ConfigKey("", "G", "e" + i), edit, null, new WriteContext("", "", i, i, 30, heap / 8)));
         }
         return saved(store.state());
@@ -206,7 +209,7 @@ class BackupFileTest {
         PersistentStore source = new PersistentStore();
         ConfigEntry large = new ConfigEntry("x".repeat(1 << 20), "md5", "text", "", "", 1, 1, 1);
         for (int i = 0; i < 5; i++) {
-            source.apply(new PersistentCommand.RestoreGray(
+            source.apply(new ConfigCommand.RestoreGray(
                     new ConfigKey("", "G", "a"),
                     new GrayRelease(new GrayRule("r" + i, GrayRule.Kind.PERCENT, "5"), large)));
         }
@@ -305,7 +308,7 @@ class BackupFileTest {
     void restoreOverForeignDataFailsAndChangesNothing() throws IOException {
         BackupFile file = check(bytes(applied(5, 300).state()));
         PersistentStore store = new PersistentStore();
-        store.apply(new PersistentCommand.PutNamespace(new Namespace("not in it", "n", "")));
+        store.apply(new AdminCommand.PutNamespace(new Namespace("not in it", "n", "")));
         PersistentState before = store.state();
 
         assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
@@ -340,7 +343,7 @@ class BackupFileTest {
         PersistentLog losing = new ShortLog(store, Long.MAX_VALUE) {
             @Override
             public CompletionStage<CommandResult> propose(PersistentCommand command) {
-                return command instanceof PersistentCommand.Grant
+                return command instanceof AccountCommand.Grant
                         ? CompletableFuture.completedFuture(CommandResult.DONE)
                         : super.propose(command);
             }
@@ -367,9 +370,9 @@ class BackupFileTest {
     @Test
     void theClusterIdIsNeitherSavedNorAnObstacle() throws IOException {
         PersistentStore source = accounts("old");
-        source.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
+        source.apply(new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
         PersistentStore store = founded("new");
-        store.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+        store.apply(new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
 
         restore(saved(source.state()), store, Long.MAX_VALUE);
 
@@ -381,8 +384,8 @@ class BackupFileTest {
     @Test
     void aClusterIdInTheBackupOfAnOlderMemberIsSkipped() throws IOException {
         PersistentStore source = new PersistentStore();
-        source.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
-        source.apply(new PersistentCommand.SetSwitch("pushEnabled", "false"));
+        source.apply(new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "first-cluster"));
+        source.apply(new AdminCommand.SetSwitch("pushEnabled", "false"));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         byte[] empty = bytes(PersistentState.EMPTY);
         out.write(empty, 0, (int) check(empty).stateOffset() - Long.BYTES);
@@ -391,7 +394,7 @@ class BackupFileTest {
         out.write(Sha256.begin().digest(out.toByteArray()));
         BackupFile file = check(out.toByteArray());
         PersistentStore store = new PersistentStore();
-        store.apply(new PersistentCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+        store.apply(new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));
 
         restore(file, store, Long.MAX_VALUE);
 
@@ -410,15 +413,15 @@ class BackupFileTest {
 
     private static PersistentStore founded(String hash) {
         PersistentStore store = new PersistentStore();
-        store.apply(new PersistentCommand.FoundAccess("nacos", hash, new SigningKey("k", "b25l", 1, 0)));
+        store.apply(new AccountCommand.FoundAccess("nacos", hash, new SigningKey("k", "b25l", 1, 0)));
         return store;
     }
 
     private static PersistentStore accounts(String administratorHash) {
         PersistentStore store = founded(administratorHash);
-        store.apply(new PersistentCommand.PutUser("zoe", "hash", ""));
-        store.apply(new PersistentCommand.BindRole("reader", "zoe"));
-        store.apply(new PersistentCommand.Grant(new Permission("reader", "dev:*:*", "r")));
+        store.apply(new AccountCommand.PutUser("zoe", "hash", ""));
+        store.apply(new AccountCommand.BindRole("reader", "zoe"));
+        store.apply(new AccountCommand.Grant(new Permission("reader", "dev:*:*", "r")));
         return store;
     }
 
@@ -442,12 +445,12 @@ class BackupFileTest {
         for (int i = 0; i < commands; i++) {
             store.apply(random.next());
         }
-        store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
-        store.apply(new PersistentCommand.SetImportMarks(List.of(new ImportMark("user alice", "a:1", "f"))));
+        store.apply(new TrafficCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
+        store.apply(new AdminCommand.SetImportMarks(List.of(new ImportMark("user alice", "a:1", "f"))));
         // A random role hardly ever has both users and permissions.
-        store.apply(new PersistentCommand.PutUser("alice", "hash", null));
-        store.apply(new PersistentCommand.BindRole("reader", "alice"));
-        store.apply(new PersistentCommand.Grant(new Permission("reader", "dev:*:*", "r")));
+        store.apply(new AccountCommand.PutUser("alice", "hash", null));
+        store.apply(new AccountCommand.BindRole("reader", "alice"));
+        store.apply(new AccountCommand.Grant(new Permission("reader", "dev:*:*", "r")));
         return store;
     }
 

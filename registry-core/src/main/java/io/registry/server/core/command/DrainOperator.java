@@ -10,8 +10,8 @@ import io.registry.server.core.client.EurekaMark;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.TrafficCommand;
 import io.registry.server.core.service.Drains;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
@@ -221,7 +221,7 @@ public final class DrainOperator {
                     "drained addresses: " + others + " and " + added + " more (expected: at most " + ADDRESSES_MAX
                             + ")");
         }
-        return log.propose(new PersistentCommand.PutDrain(drain)).thenApply(done -> drain);
+        return log.propose(new TrafficCommand.PutDrain(drain)).thenApply(done -> drain);
     }
 
     private static int size(Drain drain) {
@@ -249,7 +249,7 @@ public final class DrainOperator {
         Optional<Drain> drain = find(id);
         return drain.isEmpty()
                 ? CompletableFuture.completedFuture(drain)
-                : log.propose(new PersistentCommand.RemoveDrain(id))
+                : log.propose(new TrafficCommand.RemoveDrain(id))
                         .thenApply(result -> result == CommandResult.DONE ? drain : Optional.<Drain>empty());
     }
 

@@ -13,6 +13,7 @@ import io.registry.server.core.member.PeerCommand;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.service.ServiceManager;
@@ -94,7 +95,7 @@ public final class InstanceOperator {
         }
         boolean known = isRegistered(service, instance.ip(), instance.port());
         limits.check(services, ephemeral == null, known ? 0 : 1);
-        PersistentCommand command = new PersistentCommand.PutInstance(service, acceptance.accept(instance, service));
+        PersistentCommand command = new NamingCommand.PutInstance(service, acceptance.accept(instance, service));
         return done(origins.proposing(origin, service, instance.address(), () -> log.propose(command)));
     }
 
@@ -127,7 +128,7 @@ public final class InstanceOperator {
         if (meantEphemeral) {
             return deregisterAddress(origin, service, instance.ip(), instance.port());
         }
-        PersistentCommand command = new PersistentCommand.RemoveInstance(service, instance.ip(), instance.port());
+        PersistentCommand command = new NamingCommand.RemoveInstance(service, instance.ip(), instance.port());
         return done(origins.proposing(origin, service, instance.toString(), () -> log.propose(command)));
     }
 

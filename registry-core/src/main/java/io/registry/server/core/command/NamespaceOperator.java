@@ -7,8 +7,8 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.service.ServiceManager;
@@ -108,9 +108,7 @@ public final class NamespaceOperator {
                 throw new RegistryException(
                         ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
             }
-            return log.proposeOr(
-                            new PersistentCommand.CreateNamespace(namespace),
-                            new PersistentCommand.PutNamespace(namespace))
+            return log.proposeOr(new AdminCommand.CreateNamespace(namespace), new AdminCommand.PutNamespace(namespace))
                     .thenApply(result -> result == CommandResult.DONE);
         });
     }
@@ -120,9 +118,7 @@ public final class NamespaceOperator {
         check(namespace);
         return log.whenCurrent(() -> find(namespace.id()) == null
                 ? CompletableFuture.completedFuture(null)
-                : log.proposeOr(
-                                new PersistentCommand.UpdateNamespace(namespace),
-                                new PersistentCommand.PutNamespace(namespace))
+                : log.proposeOr(new AdminCommand.UpdateNamespace(namespace), new AdminCommand.PutNamespace(namespace))
                         .thenAccept(result -> {}));
     }
 
@@ -145,7 +141,7 @@ public final class NamespaceOperator {
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         return find(id) == null
                 ? CompletableFuture.completedFuture(null)
-                : log.propose(new PersistentCommand.RemoveNamespace(id)).thenAccept(result -> {});
+                : log.propose(new AdminCommand.RemoveNamespace(id)).thenAccept(result -> {});
     }
 
     private static void checkNone(String id, int count, String one, String many) {

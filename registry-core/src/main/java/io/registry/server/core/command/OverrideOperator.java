@@ -10,6 +10,7 @@ import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
@@ -110,7 +111,7 @@ public final class OverrideOperator {
     CompletionStage<@Nullable Void> put(ServiceKey service, OverrideTarget target, InstanceOverride override) {
         limits.checkMetadata(override.metadata());
         return propose(
-                new PersistentCommand.PutOverride(service, target, override),
+                new NamingCommand.PutOverride(service, target, override),
                 List.of(new Place(service, target)),
                 override.metadata(),
                 () -> {});
@@ -120,7 +121,7 @@ public final class OverrideOperator {
         Map<String, String> metadata = patch.metadata() == null ? Map.of() : patch.metadata();
         limits.checkMetadata(metadata);
         return propose(
-                new PersistentCommand.PatchOverride(service, target, patch, clock.wallMillis()),
+                new NamingCommand.PatchOverride(service, target, patch, clock.wallMillis()),
                 List.of(new Place(service, target)),
                 metadata,
                 () -> {});
@@ -135,7 +136,7 @@ public final class OverrideOperator {
     CompletionStage<@Nullable Void> merge(
             ServiceKey service, List<InstanceKey> instances, Map<String, String> metadata, boolean remove) {
         long now = clock.wallMillis();
-        PersistentCommand change = new PersistentCommand.MergeMetadata(service, instances, metadata, remove, now);
+        PersistentCommand change = new NamingCommand.MergeMetadata(service, instances, metadata, remove, now);
         if (remove) {
             return log.propose(change).thenAccept(result -> {});
         }
@@ -174,7 +175,7 @@ public final class OverrideOperator {
 
     /** Removes a target's override; returns whether one was stored, as an expired one is for a moment. */
     public CompletionStage<Boolean> remove(ServiceKey service, OverrideTarget target) {
-        return log.propose(new PersistentCommand.DropOverrides(service, List.of(target)))
+        return log.propose(new NamingCommand.DropOverrides(service, List.of(target)))
                 .thenApply(result -> result == CommandResult.DONE);
     }
 

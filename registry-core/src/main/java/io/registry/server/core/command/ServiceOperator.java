@@ -13,6 +13,7 @@ import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.outage.Outages;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -66,8 +67,8 @@ public final class ServiceOperator {
             limits.check(services, true, 0);
             checkLength(metadata);
             return log.proposeOr(
-                            new PersistentCommand.CreateService(service, metadata),
-                            new PersistentCommand.PutService(service, metadata))
+                            new NamingCommand.CreateService(service, metadata),
+                            new NamingCommand.PutService(service, metadata))
                     .thenAccept(result -> {
                         if (result == CommandResult.CONFLICT) {
                             throw exists(service);
@@ -95,12 +96,10 @@ public final class ServiceOperator {
             checkLength(metadata);
             ServiceMetadata kept = new ServiceMetadata(
                     ephemeral, metadata.protectThreshold(), metadata.metadata(), metadata.selector());
-            PersistentCommand put = new PersistentCommand.PutService(service, kept);
+            PersistentCommand put = new NamingCommand.PutService(service, kept);
             // A service that only its instances have created has no metadata to replace.
             boolean described = store.state().service(service).metadata() != null;
-            return (described
-                            ? log.proposeOr(new PersistentCommand.UpdateService(service, kept), put)
-                            : log.propose(put))
+            return (described ? log.proposeOr(new NamingCommand.UpdateService(service, kept), put) : log.propose(put))
                     .thenAccept(result -> {
                         if (result == CommandResult.ABSENT) {
                             throw notFound(service);
@@ -128,7 +127,7 @@ public final class ServiceOperator {
                         "Service " + service.groupedName()
                                 + " is not empty, can't be delete. Please unregister instance first");
             }
-            return log.propose(new PersistentCommand.RemoveService(service)).thenAccept(result -> {
+            return log.propose(new NamingCommand.RemoveService(service)).thenAccept(result -> {
                 if (stored && result == CommandResult.ABSENT) {
                     throw notFound(service);
                 }
@@ -169,7 +168,7 @@ public final class ServiceOperator {
                     "described clusters of " + service.groupedName() + ": " + described.size()
                             + " (expected: fewer than " + CLUSTERS_MAX + " to add one)");
         }
-        return log.propose(new PersistentCommand.PutCluster(service, view.ephemeral(), cluster, config))
+        return log.propose(new NamingCommand.PutCluster(service, view.ephemeral(), cluster, config))
                 .thenAccept(result -> {});
     }
 
@@ -191,7 +190,7 @@ public final class ServiceOperator {
         if (instance == null) {
             throw new RegistryException(ErrorCode.INSTANCE_NOT_FOUND, "no matched ip found!");
         }
-        PersistentCommand command = new PersistentCommand.SetHealth(service, ip, port, healthy);
+        PersistentCommand command = new NamingCommand.SetHealth(service, ip, port, healthy);
         return origins.proposing(origin, service, instance.address(), () -> log.propose(command))
                 .thenAccept(result -> {
                     // An ephemeral instance is never stored: its health follows its client.

@@ -1,6 +1,6 @@
 package io.registry.server.core.command;
 
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.Switches;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,7 @@ public final class SwitchOperator {
             switches.setLocal(entry, value);
             return CompletableFuture.completedFuture(null);
         }
-        return log.propose(new PersistentCommand.SetSwitch(entry, value)).thenApply(change -> {
+        return log.propose(new AdminCommand.SetSwitch(entry, value)).thenApply(change -> {
             switches.clearLocal(entry);
             return null;
         });

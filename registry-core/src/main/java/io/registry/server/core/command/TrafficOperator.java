@@ -12,6 +12,7 @@ import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.TrafficCommand;
 import io.registry.server.core.service.Zones;
 import io.registry.server.net.ip.IpNetworks;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ public final class TrafficOperator {
                 String owner = taken.owner(network);
                 check(owner == null, "networks", network, "a network that zone " + owner + " does not have");
             }
-            return log.propose(new PersistentCommand.PutZone(zone)).thenAccept(result -> {});
+            return log.propose(new TrafficCommand.PutZone(zone)).thenAccept(result -> {});
         });
     }
 
@@ -83,8 +84,8 @@ public final class TrafficOperator {
 
     /** Removes a zone, and returns whether it existed. */
     public CompletionStage<Boolean> removeZone(String name) {
-        return log.whenCurrent(() ->
-                remove(store.state().traffic().zones().containsKey(name), new PersistentCommand.RemoveZone(name)));
+        return log.whenCurrent(
+                () -> remove(store.state().traffic().zones().containsKey(name), new TrafficCommand.RemoveZone(name)));
     }
 
     /** Creates or replaces the rule of a service, which need not exist, or of {@link Traffic#defaultOf} a namespace. */
@@ -102,15 +103,14 @@ public final class TrafficOperator {
                     "traffic rules",
                     store.state().traffic().rules().minus(scope).size(),
                     RULES_MAX);
-            return log.propose(new PersistentCommand.PutTrafficRule(scope, rule))
-                    .thenAccept(result -> {});
+            return log.propose(new TrafficCommand.PutTrafficRule(scope, rule)).thenAccept(result -> {});
         });
     }
 
     /** Removes a rule, and returns whether it existed. */
     public CompletionStage<Boolean> removeRule(ServiceKey scope) {
         return log.whenCurrent(() -> remove(
-                store.state().traffic().rules().containsKey(scope), new PersistentCommand.RemoveTrafficRule(scope)));
+                store.state().traffic().rules().containsKey(scope), new TrafficCommand.RemoveTrafficRule(scope)));
     }
 
     private CompletionStage<Boolean> remove(boolean exists, PersistentCommand removal) {

@@ -12,6 +12,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
@@ -306,8 +307,8 @@ public final class ConfigOperator {
         }
         String condition = replaces.isBlank() ? null : replaces;
         Supplier<PersistentCommand> versioned =
-                () -> new PersistentCommand.PublishConfig(key, edit, condition, history.stamp(origin, draft.message()));
-        Supplier<PersistentCommand> plain = () -> new PersistentCommand.PutConfig(
+                () -> new ConfigCommand.PublishConfig(key, edit, condition, history.stamp(origin, draft.message()));
+        Supplier<PersistentCommand> plain = () -> new ConfigCommand.PutConfig(
                 key, edit.applyTo(store.state().configuration().get(key), history.stamp(origin)), condition);
         return (hasLabels(edit) || !draft.message().isEmpty() ? log.propose(versioned.get()) : write(versioned, plain))
                 .thenAccept(ConfigOperator::checkNoConflict);
@@ -320,7 +321,7 @@ public final class ConfigOperator {
      */
     public CompletionStage<@Nullable Void> describe(
             Origin origin, ConfigKey key, @Nullable String description, @Nullable List<String> tags, String message) {
-        return log.propose(new PersistentCommand.DescribeConfig(
+        return log.propose(new ConfigCommand.DescribeConfig(
                         key, Drafts.description(description), Drafts.tags(tags), history.stamp(origin, message)))
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
@@ -460,9 +461,9 @@ public final class ConfigOperator {
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5, String message) {
         if (expectedMd5.isBlank()) {
             Supplier<PersistentCommand> versioned =
-                    () -> new PersistentCommand.DeleteConfig(key, history.stamp(origin, message));
+                    () -> new ConfigCommand.DeleteConfig(key, history.stamp(origin, message));
             return (message.isEmpty()
-                            ? write(versioned, () -> new PersistentCommand.RemoveConfig(key))
+                            ? write(versioned, () -> new ConfigCommand.RemoveConfig(key))
                             : log.propose(versioned.get()))
                     .thenAccept(result -> {});
         }
@@ -475,7 +476,7 @@ public final class ConfigOperator {
             checkNoConflict(
                     entry == null || entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
             PersistentCommand conditional =
-                    new PersistentCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin, message));
+                    new ConfigCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin, message));
             return conditional.featureLevel() <= log.featureLevel() || !message.isEmpty()
                     ? log.propose(conditional).thenAccept(ConfigOperator::checkNoConflict)
                     : remove(origin, key);

@@ -12,7 +12,7 @@ import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class GrayOperator {
             configuration.checkRoom(1);
         }
         WriteContext stamp = configuration.history().stamp(origin, draft.message());
-        return log.propose(new PersistentCommand.PublishGray(
+        return log.propose(new ConfigCommand.PublishGray(
                         key, name, rule, edit, replaces.isBlank() ? null : replaces, stamp))
                 .thenAccept(result -> {
                     if (result == CommandResult.CONFLICT
@@ -141,7 +141,7 @@ public final class GrayOperator {
 
     private CompletionStage<CommandResult> proposeStop(
             Origin origin, ConfigKey key, String name, String grayMd5, String message) {
-        return log.propose(new PersistentCommand.StopGray(
+        return log.propose(new ConfigCommand.StopGray(
                 key,
                 name,
                 grayMd5.isBlank() ? null : grayMd5,
@@ -166,7 +166,7 @@ public final class GrayOperator {
                         return CompletableFuture.completedFuture(CommandResult.ABSENT);
                     }
                     String md5 = grayMd5.isBlank() ? release.entry().md5() : grayMd5;
-                    var command = new PersistentCommand.PromoteGray(key, name, md5, plainMd5, stamp);
+                    var command = new ConfigCommand.PromoteGray(key, name, md5, plainMd5, stamp);
                     // The type of the entry may have changed since the text was checked.
                     ConfigEntry promoted = release.promoted(texts.plain());
                     return promoted.type().equals(release.entry().type())

@@ -9,7 +9,7 @@ import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -126,7 +126,7 @@ public final class HistoryOperator {
                     }
                     limits.checkRoom(state.textCount(), state.configuration().containsKey(key) ? 0 : 1);
                     return log.propose(
-                            new PersistentCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin, message)));
+                            new ConfigCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin, message)));
                 })
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
@@ -155,7 +155,7 @@ public final class HistoryOperator {
                                 + " (expected: none, since their texts would outlast the purge; stop or promote them first)");
             }
             int versions = store.state().history().versions(key).size();
-            return log.propose(new PersistentCommand.PurgeHistory(key, ids.getAsLong()))
+            return log.propose(new ConfigCommand.PurgeHistory(key, ids.getAsLong()))
                     .thenApply(done -> versions);
         });
     }
@@ -215,8 +215,8 @@ public final class HistoryOperator {
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(plan);
             }
-            return log.propose(new PersistentCommand.RewindNamespace(
-                            plan.namespace(), plan.atMillis(), plan.token(), stamp))
+            return log.propose(
+                            new ConfigCommand.RewindNamespace(plan.namespace(), plan.atMillis(), plan.token(), stamp))
                     .thenCompose(result -> {
                         if (result == CommandResult.DONE) {
                             return CompletableFuture.completedFuture(plan);
@@ -251,8 +251,8 @@ public final class HistoryOperator {
         if (!mustTrim(millis)) {
             return CompletableFuture.<@Nullable Void>completedFuture(null);
         }
-        return log.propose(new PersistentCommand.TrimHistory(
-                        millis, limits.history().bytes(), log.historyRules()))
+        return log.propose(
+                        new ConfigCommand.TrimHistory(millis, limits.history().bytes(), log.historyRules()))
                 .thenCompose(result -> trimBefore(millis));
     }
 

@@ -9,6 +9,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -72,7 +73,7 @@ final class ImportedHistory {
         ConfigEntry entry = version.content().applyTo(null, stamp.at(at));
         boolean continues = version.change() != ConfigVersion.Change.CREATED;
         long id = lastId.accumulateAndGet(history.lastId(), (own, committed) -> Math.max(own, committed) + 1);
-        return log.propose(new PersistentCommand.RestoreVersion(new ConfigVersion(
+        return log.propose(new ConfigCommand.RestoreVersion(new ConfigVersion(
                         id,
                         key,
                         version.change(),
@@ -100,7 +101,7 @@ final class ImportedHistory {
     /** A restored version is stored whatever the bounds. */
     private CompletionStage<CommandResult> trim(WriteContext stamp) {
         return store.state().history().exceeds(0, stamp.bytesMax())
-                ? log.propose(new PersistentCommand.TrimHistory(0, stamp.bytesMax(), stamp.rules()))
+                ? log.propose(new ConfigCommand.TrimHistory(0, stamp.bytesMax(), stamp.rules()))
                 : CompletableFuture.completedFuture(CommandResult.DONE);
     }
 
@@ -109,7 +110,7 @@ final class ImportedHistory {
         ConfigVersion newest = store.state().history().newest(key);
         String noText = "";
         return newest != null && lives(newest)
-                ? new PersistentCommand.PutConfig(key, edit.applyTo(null, stamp).writtenBy(newest), noText)
-                : new PersistentCommand.PublishConfig(key, edit, noText, stamp);
+                ? new ConfigCommand.PutConfig(key, edit.applyTo(null, stamp).writtenBy(newest), noText)
+                : new ConfigCommand.PublishConfig(key, edit, noText, stamp);
     }
 }

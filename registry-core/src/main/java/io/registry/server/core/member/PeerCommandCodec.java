@@ -12,7 +12,7 @@ import io.registry.distro.model.Version;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.event.Origin;
-import io.registry.server.core.persistent.ValueCodecs;
+import io.registry.server.core.persistent.NamingStorage;
 import io.registry.server.schema.ForwardProto;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -106,23 +106,23 @@ final class PeerCommandCodec {
     static byte[] encode(PeerCommand command) {
         var out = ForwardProto.Command.newBuilder();
         if (command instanceof PeerCommand.OfInstance forwarded) {
-            out.setService(ValueCodecs.toMessage(forwarded.service()))
+            out.setService(NamingStorage.toMessage(forwarded.service()))
                     .setIp(forwarded.ip())
                     .setPort(forwarded.port())
                     .setEurekaId(forwarded.eurekaId())
                     .setOrigin(toMessage(forwarded.origin()));
         }
         if (command instanceof PeerCommand.Register register) {
-            out.setKind(REGISTER).setInstance(ValueCodecs.toMessage(register.instance()));
+            out.setKind(REGISTER).setInstance(NamingStorage.toMessage(register.instance()));
         } else if (command instanceof PeerCommand.Deregister) {
             out.setKind(DEREGISTER);
         } else if (command instanceof PeerCommand.Heartbeat heartbeat) {
             out.setKind(HEARTBEAT);
             if (heartbeat.full() != null) {
-                out.setInstance(ValueCodecs.toMessage(heartbeat.full()));
+                out.setInstance(NamingStorage.toMessage(heartbeat.full()));
             }
         } else if (command instanceof PeerCommand.Digest digest) {
-            out.setKind(DIGEST).setService(ValueCodecs.toMessage(digest.service()));
+            out.setKind(DIGEST).setService(NamingStorage.toMessage(digest.service()));
         } else if (command instanceof PeerCommand.AwaitSubscribers await) {
             out.setKind(AWAIT_SUBSCRIBERS).setAwaitSubscribers(toMessage(await));
         } else if (command instanceof PeerCommand.Load) {
@@ -131,7 +131,7 @@ final class PeerCommandCodec {
             out.setKind(MIGRATE_CLIENTS).setKeep(migrate.keep());
         } else if (command instanceof PeerCommand.Records records) {
             out.setKind(RECORDS)
-                    .setService(ValueCodecs.toMessage(records.service()))
+                    .setService(NamingStorage.toMessage(records.service()))
                     .addAllBuckets(Messages.boxed(records.wanted().words()));
         } else if (command instanceof PeerCommand.Resync resync) {
             out.setKind(RESYNC).addAllBuckets(Messages.boxed(resync.buckets().words()));
@@ -219,11 +219,11 @@ final class PeerCommandCodec {
     }
 
     private static ServiceKey service(ForwardProto.Command command) {
-        return ValueCodecs.fromMessage(required(command.hasService(), command.getService(), "a service"));
+        return NamingStorage.fromMessage(required(command.hasService(), command.getService(), "a service"));
     }
 
     private static Instance instance(ForwardProto.Command command) {
-        return ValueCodecs.fromMessage(required(command.hasInstance(), command.getInstance(), "an instance"));
+        return NamingStorage.fromMessage(required(command.hasInstance(), command.getInstance(), "an instance"));
     }
 
     private static Origin origin(ForwardProto.Command command) {
@@ -250,7 +250,7 @@ final class PeerCommandCodec {
 
     private static ForwardProto.AwaitSubscribers toMessage(PeerCommand.AwaitSubscribers await) {
         return ForwardProto.AwaitSubscribers.newBuilder()
-                .setService(ValueCodecs.toMessage(await.service()))
+                .setService(NamingStorage.toMessage(await.service()))
                 .setWriter(await.writer().value())
                 .setContentTime(await.contentTime())
                 .setTimeoutMillis(await.timeout().toMillis())
@@ -259,7 +259,7 @@ final class PeerCommandCodec {
 
     private static PeerCommand.AwaitSubscribers fromMessage(ForwardProto.AwaitSubscribers await) {
         return new PeerCommand.AwaitSubscribers(
-                ValueCodecs.fromMessage(await.getService()),
+                NamingStorage.fromMessage(await.getService()),
                 new ClientId(id(await.getWriter())),
                 await.getContentTime(),
                 Duration.ofMillis(await.getTimeoutMillis()));
@@ -271,7 +271,7 @@ final class PeerCommandCodec {
                 .setClient(filter.client())
                 .setPart(filter.part());
         if (filter.service() != null) {
-            out.setService(ValueCodecs.toMessage(filter.service()));
+            out.setService(NamingStorage.toMessage(filter.service()));
         }
         if (list.after() != null) {
             out.setAfter(toMessage(list.after()));
@@ -280,7 +280,7 @@ final class PeerCommandCodec {
     }
 
     private static PeerCommand.ListSubscriptions fromMessage(ForwardProto.ListSubscriptions list) {
-        ServiceKey service = list.hasService() ? ValueCodecs.fromMessage(list.getService()) : null;
+        ServiceKey service = list.hasService() ? NamingStorage.fromMessage(list.getService()) : null;
         return new PeerCommand.ListSubscriptions(
                 new SubscriptionFilter(list.getClient(), service, list.getPart()),
                 list.hasAfter() ? fromMessage(list.getAfter()) : null);
@@ -306,7 +306,7 @@ final class PeerCommandCodec {
         return ForwardProto.Subscription.newBuilder()
                 .setClient(subscription.client())
                 .setConnected(subscription.connected())
-                .setService(ValueCodecs.toMessage(subscription.service()))
+                .setService(NamingStorage.toMessage(subscription.service()))
                 .setClusters(subscription.clusters())
                 .setIp(subscription.ip())
                 .setPort(subscription.port())
@@ -319,7 +319,7 @@ final class PeerCommandCodec {
         return new Subscription(
                 subscription.getClient(),
                 subscription.getConnected(),
-                ValueCodecs.fromMessage(subscription.getService()),
+                NamingStorage.fromMessage(subscription.getService()),
                 subscription.getClusters(),
                 subscription.getIp(),
                 subscription.getPort(),

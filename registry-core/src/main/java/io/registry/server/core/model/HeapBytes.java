@@ -1,5 +1,7 @@
 package io.registry.server.core.model;
 
+import java.util.List;
+
 /** Typical sizes on the heap. They decide which versions of entries every member drops, so they must never change. */
 public final class HeapBytes {
 
@@ -21,5 +23,18 @@ public final class HeapBytes {
             }
         }
         return TEXT + text.length();
+    }
+
+    public static long texts(List<String> texts) {
+        return texts.stream().mapToLong(HeapBytes::text).sum();
+    }
+
+    /** Returns the size of an object with these strings, as a value in a map. */
+    public static long object(String... texts) {
+        return ENTRY + OBJECT + texts(List.of(texts));
+    }
+
+    public static long pair(String key, String value) {
+        return ENTRY + text(key) + text(value);
     }
 }

@@ -30,7 +30,7 @@ public final class BoundedLog implements PersistentLog {
      * unknown.
      */
     private static final PersistentCommand BARRIER =
-            new PersistentCommand.DropOverrides(new ServiceKey("public", "DEFAULT_GROUP", "barrier"), List.of());
+            new NamingCommand.DropOverrides(new ServiceKey("public", "DEFAULT_GROUP", "barrier"), List.of());
 
     private final PersistentLog log;
     private final PersistentStore store;

@@ -14,7 +14,7 @@ public final class ClusterSwitches {
     /** Holds the cluster's id. */
     public static final String CLUSTER_ID = "clusterId";
 
-    /** Names the latest {@link PersistentCommand.PurgeHistory}. When it changes, each member erases its earlier log. */
+    /** Names the latest {@link ConfigCommand.PurgeHistory}. When it changes, each member erases its earlier log. */
     public static final String LAST_PURGE = "lastPurge";
 
     static final List<String> ALL = List.of(FEATURE_LEVEL, CLUSTER_ID, LAST_PURGE);

@@ -80,6 +80,6 @@ public final class FeatureLevel {
 
     /** Returns the command that commits a level. */
     public static PersistentCommand commit(int level) {
-        return new PersistentCommand.SetSwitch(ClusterSwitches.FEATURE_LEVEL, Integer.toString(level));
+        return new AdminCommand.SetSwitch(ClusterSwitches.FEATURE_LEVEL, Integer.toString(level));
     }
 }

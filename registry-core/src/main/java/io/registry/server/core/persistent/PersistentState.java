@@ -15,7 +15,11 @@ import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -114,46 +118,84 @@ public record PersistentState(
         }
     }
 
-    PersistentState withServices(TreePMap<ServiceKey, Service> newServices) {
-        return new PersistentState(
-                newServices,
-                namespaces,
-                switches,
-                accounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                traffic);
+    /** A mutable copy of a state. */
+    static final class Builder {
+        TreePMap<ServiceKey, Service> services;
+        TreePMap<String, Namespace> namespaces;
+        TreePMap<String, String> switches;
+        Accounts accounts;
+        TreePMap<ConfigKey, ConfigEntry> configuration;
+        TreePMap<String, Drain> drains;
+        ConfigHistory history;
+        TreePMap<String, ImportMark> importMarks;
+        GrayIndex gray;
+        Traffic traffic;
+
+        Builder(PersistentState state) {
+            services = state.services;
+            namespaces = state.namespaces;
+            switches = state.switches;
+            accounts = state.accounts;
+            configuration = state.configuration;
+            drains = state.drains;
+            history = state.history;
+            importMarks = state.importMarks;
+            gray = state.gray;
+            traffic = state.traffic;
+        }
+
+        PersistentState build() {
+            return new PersistentState(
+                    services,
+                    namespaces,
+                    switches,
+                    accounts,
+                    configuration,
+                    drains,
+                    history,
+                    importMarks,
+                    gray,
+                    traffic);
+        }
     }
 
-    PersistentState withNamespaces(TreePMap<String, Namespace> newNamespaces) {
-        return new PersistentState(
-                services,
-                newNamespaces,
-                switches,
-                accounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                traffic);
+    /** Returns all kinds of records. Their order is part of the snapshot format, so only append. */
+    static List<RecordKind<?, ?>> kinds() {
+        return List.of(
+                NamingStorage.SERVICES,
+                AdminStorage.NAMESPACES,
+                AdminStorage.SWITCHES,
+                AccountStorage.USERS,
+                AccountStorage.ROLES,
+                AccountStorage.TOKENS,
+                AccountStorage.PERMISSIONS,
+                AccountStorage.KEYS,
+                ConfigStorage.ENTRIES,
+                ConfigStorage.GRAY_RELEASES,
+                ConfigStorage.GRAY_ENDS,
+                TrafficStorage.DRAINS,
+                ConfigStorage.VERSIONS,
+                ConfigStorage.HISTORY_MARKS,
+                AdminStorage.IMPORT_MARKS,
+                TrafficStorage.ZONES,
+                TrafficStorage.RULES);
     }
 
-    PersistentState withSwitches(TreePMap<String, String> newSwitches) {
-        return new PersistentState(
-                services,
-                namespaces,
-                newSwitches,
-                accounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                traffic);
+    /** Returns all records, in the order of a snapshot. */
+    public Stream<StoredRecord<?, ?>> records() {
+        return kinds().stream().flatMap(kind -> kind.records(this));
+    }
+
+    /** Measures the estimated heap size without the history. This visits every record. */
+    long bytes() {
+        return records().mapToLong(StoredRecord::bytes).sum();
+    }
+
+    /** Returns an edited copy. */
+    PersistentState with(Consumer<Builder> edit) {
+        Builder copy = new Builder(this);
+        edit.accept(copy);
+        return copy.build();
     }
 
     /**
@@ -161,104 +203,19 @@ public record PersistentState(
      * belong to one cluster.
      */
     public PersistentState portable() {
-        return withAccounts(accounts.withoutKeys())
-                .withSwitches(switches.minusAll(ClusterSwitches.ALL))
-                .withHistory(history.portable())
-                .withGray(gray.portable());
+        return with(copy -> {
+            copy.accounts = accounts.withoutKeys();
+            copy.switches = switches.minusAll(ClusterSwitches.ALL);
+            copy.history = history.portable();
+            copy.gray = gray.portable();
+        });
     }
 
     /** Returns whether nothing is stored but {@link ClusterSwitches}. A cluster that has served has at least a signing key. */
     public boolean isBlank() {
-        return StateBytes.of(withSwitches(switches.minusAll(ClusterSwitches.ALL))) == 0;
-    }
-
-    PersistentState withAccounts(Accounts newAccounts) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                newAccounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                traffic);
-    }
-
-    PersistentState withConfiguration(TreePMap<ConfigKey, ConfigEntry> newConfiguration) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                accounts,
-                newConfiguration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                traffic);
-    }
-
-    PersistentState withHistory(ConfigHistory newHistory) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                accounts,
-                configuration,
-                drains,
-                newHistory,
-                importMarks,
-                gray,
-                traffic);
-    }
-
-    PersistentState withDrains(TreePMap<String, Drain> newDrains) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                accounts,
-                configuration,
-                newDrains,
-                history,
-                importMarks,
-                gray,
-                traffic);
-    }
-
-    PersistentState withImportMarks(TreePMap<String, ImportMark> newMarks) {
-        return new PersistentState(
-                services, namespaces, switches, accounts, configuration, drains, history, newMarks, gray, traffic);
-    }
-
-    PersistentState withGray(GrayIndex newGray) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                accounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                newGray,
-                traffic);
-    }
-
-    PersistentState withTraffic(Traffic newTraffic) {
-        return new PersistentState(
-                services,
-                namespaces,
-                switches,
-                accounts,
-                configuration,
-                drains,
-                history,
-                importMarks,
-                gray,
-                newTraffic);
+        return with(copy -> copy.switches = switches.minusAll(ClusterSwitches.ALL))
+                        .bytes()
+                == 0;
     }
 
     public ConfigTexts texts(ConfigKey key) {

@@ -87,7 +87,7 @@ public final class PersistentStore {
                 .filter(change -> !change.before().equals(change.after()))
                 .forEach(change -> changes.add(PersistentChange.of(change).asRestored()));
         state = other;
-        bytes = StateBytes.of(other);
+        bytes = other.bytes();
         return changes;
     }
 }

@@ -3,7 +3,6 @@ package io.registry.server.core.persistent;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.account.Accounts;
-import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.model.config.ConfigBytes;
 import io.registry.server.core.model.config.ConfigChange;
@@ -17,14 +16,9 @@ import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.model.naming.ClusterConfig;
-import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
-import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
-import io.registry.server.core.model.naming.Traffic;
-import io.registry.server.core.model.naming.TrafficRule;
-import io.registry.server.core.model.naming.Zone;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongBiFunction;
@@ -89,6 +83,27 @@ final class StateEditor {
         return PersistentChange.ELSEWHERE;
     }
 
+    /** Sets a record of a kind that is {@linkplain RecordKind#inMap in a map}. */
+    <K, V> PersistentChange set(RecordKind<K, V> kind, K key, @Nullable V value) {
+        TreePMap<K, V> after = replace(mapOf(kind), key, value, kind::bytes);
+        state = state.with(copy -> kind.map().setter().accept(copy, after));
+        return PersistentChange.ELSEWHERE;
+    }
+
+    /** Like {@link #set}, but an equal value is no edit, so that {@link BoundedLog} can keep the command out of the log. */
+    <K, V> PersistentChange setIfChanged(RecordKind<K, V> kind, K key, @Nullable V value) {
+        return Objects.equals(value, mapOf(kind).get(key)) ? PersistentChange.ELSEWHERE : set(kind, key, value);
+    }
+
+    /** Removes a record, or ends the command as {@link #absent}. */
+    <K, V> PersistentChange remove(RecordKind<K, V> kind, K key) {
+        return mapOf(kind).containsKey(key) ? set(kind, key, null) : absent();
+    }
+
+    private <K, V> TreePMap<K, V> mapOf(RecordKind<K, V> kind) {
+        return kind.map().getter().apply(state);
+    }
+
     /** Returns a change of the service's settings, and of the overrides edited so far. */
     PersistentChange serviceChange(ServiceKey key) {
         return new PersistentChange(key, state.services().get(key), null, editedOverrides, false, List.of(), false);
@@ -97,14 +112,14 @@ final class StateEditor {
     PersistentChange setInstance(ServiceKey key, String address, @Nullable Instance instance) {
         PersistentState.Service service = state.service(key);
         PersistentState.Service after = service.withInstances(
-                set(service.instances(), address, instance, (unused, value) -> StateBytes.instance(value)));
+                replace(service.instances(), address, instance, (unused, value) -> ServiceBytes.instance(value)));
         putService(key, after);
         return new PersistentChange(key, after.isEmpty() ? null : after, address);
     }
 
     PersistentChange setMetadata(ServiceKey key, @Nullable ServiceMetadata metadata) {
         PersistentState.Service service = state.service(key);
-        growth += StateBytes.metadata(metadata) - StateBytes.metadata(service.metadata());
+        growth += ServiceBytes.metadata(metadata) - ServiceBytes.metadata(service.metadata());
         putService(
                 key,
                 new PersistentState.Service(metadata, service.instances(), service.clusters(), service.overrides()));
@@ -113,7 +128,7 @@ final class StateEditor {
 
     PersistentChange setCluster(ServiceKey key, String name, @Nullable ClusterConfig config) {
         PersistentState.Service service = state.service(key);
-        var clusters = set(service.clusters(), name, config, StateBytes::cluster);
+        var clusters = replace(service.clusters(), name, config, ServiceBytes::cluster);
         putService(
                 key,
                 new PersistentState.Service(service.metadata(), service.instances(), clusters, service.overrides()));
@@ -123,47 +138,8 @@ final class StateEditor {
     PersistentChange setOverride(ServiceKey key, OverrideTarget target, @Nullable InstanceOverride override) {
         PersistentState.Service service = state.service(key);
         editedOverrides = editedOverrides.plus(target);
-        putService(key, service.withOverrides(set(service.overrides(), target, override, StateBytes::override)));
+        putService(key, service.withOverrides(replace(service.overrides(), target, override, ServiceBytes::override)));
         return serviceChange(key);
-    }
-
-    PersistentChange setNamespace(String id, @Nullable Namespace namespace) {
-        state = state.withNamespaces(
-                set(state.namespaces(), id, namespace, (unused, value) -> StateBytes.namespace(value)));
-        return PersistentChange.ELSEWHERE;
-    }
-
-    PersistentChange setDrain(String id, @Nullable Drain drain) {
-        state = state.withDrains(set(state.drains(), id, drain, (unused, value) -> StateBytes.drain(value)));
-        return PersistentChange.ELSEWHERE;
-    }
-
-    PersistentChange setZone(String name, @Nullable Zone zone) {
-        Traffic traffic = state.traffic();
-        state = state.withTraffic(new Traffic(
-                set(traffic.zones(), name, zone, (unused, value) -> StateBytes.zone(value)), traffic.rules()));
-        return PersistentChange.ELSEWHERE;
-    }
-
-    PersistentChange setTrafficRule(ServiceKey scope, @Nullable TrafficRule rule) {
-        Traffic traffic = state.traffic();
-        if (!Objects.equals(rule, traffic.rules().get(scope))) {
-            state = state.withTraffic(new Traffic(
-                    traffic.zones(), set(traffic.rules(), scope, rule, (key, unused) -> StateBytes.trafficRule(key))));
-        }
-        return PersistentChange.ELSEWHERE;
-    }
-
-    void setImportMark(String item, @Nullable ImportMark mark) {
-        if (!Objects.equals(mark, state.importMarks().get(item))) {
-            state = state.withImportMarks(
-                    set(state.importMarks(), item, mark, (unused, value) -> StateBytes.importMark(value)));
-        }
-    }
-
-    PersistentChange setSwitch(String entry, @Nullable String value) {
-        state = state.withSwitches(set(state.switches(), entry, value, StateBytes::pair));
-        return PersistentChange.ELSEWHERE;
     }
 
     /** Sets an entry without a version, which leaves the history incomplete. */
@@ -212,7 +188,7 @@ final class StateEditor {
     }
 
     private PersistentChange putConfig(ConfigKey key, @Nullable ConfigEntry entry) {
-        state = state.withConfiguration(set(state.configuration(), key, entry, ConfigBytes::config));
+        set(ConfigStorage.ENTRIES, key, entry);
         return setGray(key, state.gray().of(key));
     }
 
@@ -275,7 +251,7 @@ final class StateEditor {
         if (!after.equals(before)) {
             before.all().forEach(release -> growth -= ConfigBytes.grayRelease(key, release));
             after.all().forEach(release -> growth += ConfigBytes.grayRelease(key, release));
-            state = state.withGray(state.gray().with(key, after));
+            state = state.with(copy -> copy.gray = copy.gray.with(key, after));
         }
         return configChange(key);
     }
@@ -288,44 +264,43 @@ final class StateEditor {
     }
 
     PersistentChange setHistory(ConfigHistory history) {
-        state = state.withHistory(history);
+        state = state.with(copy -> copy.history = history);
         return PersistentChange.ELSEWHERE;
     }
 
     /** Measures all accounts. Commands that a restore proposes in bulk use the cheaper edits below. */
     PersistentChange updateAccounts(UnaryOperator<Accounts> update) {
-        return update(update, StateBytes::accounts);
+        return update(
+                update,
+                accounts -> PersistentState.EMPTY
+                        .with(only -> only.accounts = accounts)
+                        .bytes());
     }
 
     /** The update may change only the named user. */
     PersistentChange updateUser(String name, UnaryOperator<Accounts> update) {
-        return update(update, accounts -> StateBytes.user(accounts.user(name)));
+        return update(update, accounts -> AccountStorage.bytes(accounts.user(name)));
     }
 
     /** The update may only add or remove this permission. */
     PersistentChange updatePermission(Permission permission, UnaryOperator<Accounts> update) {
         return update(
                 update,
-                accounts -> accounts.permissions().contains(permission) ? StateBytes.permission(permission) : 0);
+                accounts -> accounts.permissions().contains(permission)
+                        ? AccountStorage.PERMISSIONS.bytes(permission.role(), permission)
+                        : 0);
     }
 
     PersistentChange defineRole(String role) {
         return update(
                 accounts -> accounts.withDefinedRole(role),
-                accounts -> accounts.definedRoles().contains(role) ? StateBytes.role(role) : 0);
-    }
-
-    PersistentChange setToken(String id, @Nullable ApiToken token) {
-        Accounts accounts = state.accounts();
-        state = state.withAccounts(
-                accounts.withTokens(set(accounts.tokens(), id, token, (unused, value) -> StateBytes.token(value))));
-        return PersistentChange.ELSEWHERE;
+                accounts -> accounts.definedRoles().contains(role) ? AccountStorage.ROLES.bytes(role, role) : 0);
     }
 
     private PersistentChange update(UnaryOperator<Accounts> update, ToLongFunction<Accounts> size) {
         Accounts after = update.apply(state.accounts());
         growth += size.applyAsLong(after) - size.applyAsLong(state.accounts());
-        state = state.withAccounts(after);
+        state = state.with(copy -> copy.accounts = after);
         return PersistentChange.ELSEWHERE;
     }
 
@@ -333,11 +308,11 @@ final class StateEditor {
     private void putService(ServiceKey key, PersistentState.Service service) {
         var before = state.services();
         var after = service.isEmpty() ? before.minus(key) : before.plus(key, service);
-        growth += (long) (after.size() - before.size()) * StateBytes.key(key);
-        state = state.withServices(after);
+        growth += (long) (after.size() - before.size()) * ServiceBytes.key(key);
+        state = state.with(copy -> copy.services = after);
     }
 
-    private <K, V> TreePMap<K, V> set(TreePMap<K, V> map, K key, @Nullable V value, ToLongBiFunction<K, V> size) {
+    private <K, V> TreePMap<K, V> replace(TreePMap<K, V> map, K key, @Nullable V value, ToLongBiFunction<K, V> size) {
         V before = map.get(key);
         if (before != null) {
             growth -= size.applyAsLong(key, before);

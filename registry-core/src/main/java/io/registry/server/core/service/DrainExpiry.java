@@ -5,9 +5,9 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.naming.Drain;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.TrafficCommand;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +86,7 @@ public final class DrainExpiry implements Consumer<RegistryEvent> {
         }
         proposed = true;
         try {
-            var unused = log.propose(new PersistentCommand.ExpireDrains(now))
+            var unused = log.propose(new TrafficCommand.ExpireDrains(now))
                     .whenComplete((done, failure) -> loop.post(() -> answered(failure)));
         } catch (RuntimeException e) {
             answered(e);

@@ -8,6 +8,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -249,13 +250,13 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
         if (service.proposed || (!service.expired && gone.isEmpty())) {
             return;
         }
-        List<PersistentCommand.Ended> ended = new ArrayList<>();
+        List<NamingCommand.Ended> ended = new ArrayList<>();
         for (Map.Entry<OverrideTarget, InstanceOverride> each : overrides.entrySet()) {
             OverrideTarget target = each.getKey();
             boolean over = each.getValue().isExpired(wall);
             String address = target.lifeline();
             if (ended.size() < ENDED_MAX && (over || (address != null && gone.contains(address)))) {
-                ended.add(new PersistentCommand.Ended(target, each.getValue().setAtMillis()));
+                ended.add(new NamingCommand.Ended(target, each.getValue().setAtMillis()));
                 LOG.info(
                         "override ends: service={} scope={} target={} cause={}",
                         key,
@@ -265,7 +266,7 @@ public final class OverrideWatch implements Consumer<RegistryEvent> {
             }
         }
         if (!ended.isEmpty()) {
-            propose(service, new PersistentCommand.EndOverrides(key, ended));
+            propose(service, new NamingCommand.EndOverrides(key, ended));
         }
     }
 

@@ -27,7 +27,7 @@ import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.push.HttpSubscriptions;
 import io.registry.server.core.service.Selection;
 import java.util.List;
@@ -201,7 +201,7 @@ class ValidValuesTest {
 
         done(core.loop.call(() -> {
             core.services.changed(core.store
-                    .apply(new PersistentCommand.PutInstance(old, instance))
+                    .apply(new NamingCommand.PutInstance(old, instance))
                     .change());
             return true;
         }));

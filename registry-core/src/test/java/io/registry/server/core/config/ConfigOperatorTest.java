@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentChange;
 import io.registry.server.core.persistent.PersistentCommand;
@@ -192,7 +193,7 @@ class ConfigOperatorTest {
     @Test
     void aRemovalComparesAgainWhenItIsApplied() {
         publish(text("one"), "");
-        PersistentCommand removal = new PersistentCommand.DeleteConfigIf(KEY, entry().md5(), history.stamp(ALICE));
+        PersistentCommand removal = new ConfigCommand.DeleteConfigIf(KEY, entry().md5(), history.stamp(ALICE));
         publish(text("two"), "");
 
         assertThat(store.apply(removal).result()).isEqualTo(CommandResult.CONFLICT);

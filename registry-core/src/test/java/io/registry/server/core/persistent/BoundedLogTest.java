@@ -73,9 +73,9 @@ class BoundedLogTest {
 
         bounded.propose(describe("s0", 1_000));
         bounded.propose(describe("s1", 10));
-        bounded.propose(new PersistentCommand.RemoveService(service("s2")));
-        bounded.propose(new PersistentCommand.RotateKeys(new SigningKey("k", "secret", 1, 0), 1));
-        bounded.propose(new PersistentCommand.SetSwitch("pushEnabled", "false"));
+        bounded.propose(new NamingCommand.RemoveService(service("s2")));
+        bounded.propose(new AccountCommand.RotateKeys(new SigningKey("k", "secret", 1, 0), 1));
+        bounded.propose(new AdminCommand.SetSwitch("pushEnabled", "false"));
 
         assertThat(store.state().accounts().keys()).containsOnlyKeys("k");
         assertThat(store.state().switches()).containsOnlyKeys("pushEnabled");
@@ -90,7 +90,7 @@ class BoundedLogTest {
 
         assertThatThrownBy(() -> bounded.propose(describe("two", 60_000))).isInstanceOf(RegistryException.class);
         log.commit(0);
-        bounded.propose(new PersistentCommand.RemoveService(service("one")));
+        bounded.propose(new NamingCommand.RemoveService(service("one")));
         log.commit(0);
         bounded.propose(describe("two", 60_000));
         log.commit(0);
@@ -101,7 +101,7 @@ class BoundedLogTest {
     @Test
     void aCommandWithoutEffectDoesNotUseItsFeatureLevel() {
         log.propose(publish("same", null));
-        log.propose(new PersistentCommand.CreateNamespace(new Namespace("dev", "", "")));
+        log.propose(new AdminCommand.CreateNamespace(new Namespace("dev", "", "")));
         PersistentState before = store.state();
         log.become(LateLog.Manner.WAITING);
 
@@ -110,15 +110,15 @@ class BoundedLogTest {
                         CommandResult.DONE,
                         publish("other", "stale"),
                         CommandResult.CONFLICT,
-                        new PersistentCommand.RollBackConfig(KEY, 1, null, STAMP),
+                        new ConfigCommand.RollBackConfig(KEY, 1, null, STAMP),
                         CommandResult.DONE,
-                        new PersistentCommand.RollBackConfig(KEY, 7, null, STAMP),
+                        new ConfigCommand.RollBackConfig(KEY, 7, null, STAMP),
                         CommandResult.ABSENT,
-                        new PersistentCommand.DeleteConfig(new ConfigKey("", "G", "none"), STAMP),
+                        new ConfigCommand.DeleteConfig(new ConfigKey("", "G", "none"), STAMP),
                         CommandResult.ABSENT,
-                        new PersistentCommand.CreateNamespace(new Namespace("dev", "", "")),
+                        new AdminCommand.CreateNamespace(new Namespace("dev", "", "")),
                         CommandResult.CONFLICT,
-                        new PersistentCommand.RemoveDrain("none"),
+                        new TrafficCommand.RemoveDrain("none"),
                         CommandResult.ABSENT)
                 .forEach((command, result) -> {
                     var answer = bounded.propose(command);
@@ -152,12 +152,12 @@ class BoundedLogTest {
     }
 
     private static PersistentCommand publish(String text, @Nullable String replaces) {
-        return new PersistentCommand.PublishConfig(
+        return new ConfigCommand.PublishConfig(
                 KEY, new ConfigEdit(text, text, null, "", null, "", null, null), replaces, STAMP);
     }
 
     private static PersistentCommand describe(String name, int length) {
         Map<String, String> metadata = Map.of("k", "x".repeat(length));
-        return new PersistentCommand.PutService(service(name), new ServiceMetadata(true, 0, metadata, Selector.NONE));
+        return new NamingCommand.PutService(service(name), new ServiceMetadata(true, 0, metadata, Selector.NONE));
     }
 }

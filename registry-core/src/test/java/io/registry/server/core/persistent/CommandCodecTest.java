@@ -43,16 +43,16 @@ class CommandCodecTest {
     /** Overrides once had neither scope nor times. */
     @Test
     void anOverrideOfTheFirstFormIsOneOfThatIncarnation() throws InvalidProtocolBufferException {
-        ByteString key = ValueCodecs.toMessage(new InstanceKey("10.0.0.1", 80, "DEFAULT"))
+        ByteString key = NamingStorage.toMessage(new InstanceKey("10.0.0.1", 80, "DEFAULT"))
                 .toByteString();
         var entry = entry();
         entry.getPutOverrideBuilder()
-                .setService(ValueCodecs.toMessage(new ServiceKey("public", "DEFAULT_GROUP", "orders")))
+                .setService(NamingStorage.toMessage(new ServiceKey("public", "DEFAULT_GROUP", "orders")))
                 .setTarget(PersistentProto.OverrideTarget.parseFrom(key))
                 .setOverride(PersistentProto.InstanceOverride.newBuilder().setWeight(5));
 
         assertThat(decode(entry))
-                .isEqualTo(new PersistentCommand.PutOverride(
+                .isEqualTo(new NamingCommand.PutOverride(
                         new ServiceKey("public", "DEFAULT_GROUP", "orders"),
                         OverrideTarget.incarnation(new InstanceKey("10.0.0.1", 80, "DEFAULT")),
                         new InstanceOverride(5.0, null, Map.of(), 0, InstanceOverride.NEVER)));
@@ -81,8 +81,8 @@ class CommandCodecTest {
 
     @Test
     void twoCommandsInOneEntryAreRefused() {
-        byte[] first = CommandCodec.encode(new PersistentCommand.RemoveUser("ann"));
-        byte[] second = CommandCodec.encode(new PersistentCommand.RemoveDrain("rack"));
+        byte[] first = CommandCodec.encode(new AccountCommand.RemoveUser("ann"));
+        byte[] second = CommandCodec.encode(new TrafficCommand.RemoveDrain("rack"));
         ByteBuffer both = ByteBuffer.allocate(first.length + second.length)
                 .put(first)
                 .put(second)
@@ -104,7 +104,7 @@ class CommandCodecTest {
 
     @Test
     void bytesThatAreCutOffAreRefused() {
-        byte[] bytes = CommandCodec.encode(new PersistentCommand.SetSwitch("entry", "value"));
+        byte[] bytes = CommandCodec.encode(new AdminCommand.SetSwitch("entry", "value"));
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
 

@@ -53,7 +53,7 @@ class ConfigHistoryTest {
         ConfigKey edited = new ConfigKey("prod", "G", "edited");
         ConfigKey deleted = new ConfigKey("prod", "G", "deleted");
         publish(deleted, "the only copy", 100_000);
-        store.apply(new PersistentCommand.DeleteConfig(deleted, stamp(100_000)));
+        store.apply(new ConfigCommand.DeleteConfig(deleted, stamp(100_000)));
         for (int i = 0; i < 10; i++) {
             publish(edited, i + "x".repeat(2_000), 100_000);
         }
@@ -61,7 +61,7 @@ class ConfigHistoryTest {
         for (int i = 0; i < 900; i++) {
             publish(new ConfigKey("dev", "G", "e" + i % 500), i + "x".repeat(1_000), 100_000);
         }
-        store.apply(new PersistentCommand.TrimHistory(0, 99_000, rules));
+        store.apply(new ConfigCommand.TrimHistory(0, 99_000, rules));
 
         assertThat(store.state().history().bytes()).isBetween(95_000L, 99_000L);
         assertThat(store.state().history().versions(edited)).hasSize(10);
@@ -163,7 +163,7 @@ class ConfigHistoryTest {
         publish("a", "two", PLENTY);
 
         assertThat(store.bytes()).isEqualTo(bytes);
-        assertThat(store.growth(new PersistentCommand.DeleteConfig(key("a"), stamp(PLENTY))))
+        assertThat(store.growth(new ConfigCommand.DeleteConfig(key("a"), stamp(PLENTY))))
                 .isEqualTo(-bytes);
     }
 
@@ -171,7 +171,7 @@ class ConfigHistoryTest {
     void aSnapshotDoesNotDoubleSharedTexts() throws IOException {
         publish("a", "one", PLENTY);
         publish("a", "two", PLENTY);
-        store.apply(new PersistentCommand.RollBackConfig(key("a"), 1, "two", stamp(PLENTY)));
+        store.apply(new ConfigCommand.RollBackConfig(key("a"), 1, "two", stamp(PLENTY)));
 
         PersistentState read = roundTrip(store.state());
 
@@ -184,7 +184,7 @@ class ConfigHistoryTest {
     void aChangeWithoutAVersionMakesEarlierTimesIncomplete() {
         publish("a", "one", PLENTY);
         publish("b", "one", PLENTY);
-        store.apply(new PersistentCommand.RemoveConfig(key("a")));
+        store.apply(new ConfigCommand.RemoveConfig(key("a")));
         publish("b", "two", PLENTY);
 
         assertThat(plan(now - 1).isComplete()).isFalse();
@@ -199,7 +199,7 @@ class ConfigHistoryTest {
         publish("a", "three", PLENTY);
         PersistentState before = store.state();
 
-        assertThat(store.apply(new PersistentCommand.RewindNamespace("", 1, token, stamp(PLENTY)))
+        assertThat(store.apply(new ConfigCommand.RewindNamespace("", 1, token, stamp(PLENTY)))
                         .result())
                 .isEqualTo(CommandResult.CONFLICT);
         assertThat(store.state()).isSameAs(before);
@@ -215,12 +215,12 @@ class ConfigHistoryTest {
             ConfigEdit edit = new ConfigEdit(text, String.format("%032x", i), "yaml", "", "shop", "", null, null);
             // Decoded, so that versions share no more strings than in a server.
             store.apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(
-                    new PersistentCommand.PublishConfig(key("entry-" + i % 20_000), edit, null, stamp(bound))))));
+                    new ConfigCommand.PublishConfig(key("entry-" + i % 20_000), edit, null, stamp(bound))))));
         }
         int versions = store.state().history().size();
         long counted = store.state().history().bytes();
         long with = usedHeap();
-        store.apply(new PersistentCommand.TrimHistory(0, 0));
+        store.apply(new ConfigCommand.TrimHistory(0, 0));
         long measured = with - usedHeap();
 
         System.out.println("versions=" + versions + " heap=" + (with >> 20) + "MB bytes per version: counted="
@@ -246,7 +246,7 @@ class ConfigHistoryTest {
     }
 
     private void publish(ConfigKey key, String text, long bytesMax) {
-        store.apply(new PersistentCommand.PublishConfig(key, edit(text), null, stamp(bytesMax)));
+        store.apply(new ConfigCommand.PublishConfig(key, edit(text), null, stamp(bytesMax)));
     }
 
     private Rewind plan(long atMillis) {
@@ -322,7 +322,7 @@ class ConfigHistoryTest {
             ConfigKey key = new ConfigKey(random.nextInt(4) == 0 ? "public2" : "", "G", "e" + random.nextInt(5));
             switch (random.nextInt(12)) {
                 case 0, 1 -> {
-                    real.apply(new PersistentCommand.DeleteConfig(key, stamp));
+                    real.apply(new ConfigCommand.DeleteConfig(key, stamp));
                     change(key, null, stamp);
                 }
                 case 2 -> rollBack(stamp);
@@ -330,7 +330,7 @@ class ConfigHistoryTest {
                 case 5 -> trim(clock - 100, bytesMax);
                 default -> {
                     String text = random.nextInt(3) + "x".repeat(random.nextInt(8) == 0 ? 2_500 : 0);
-                    real.apply(new PersistentCommand.PublishConfig(key, edit(text), null, stamp));
+                    real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, stamp));
                     change(key, text, stamp);
                 }
             }
@@ -340,7 +340,7 @@ class ConfigHistoryTest {
         private void rollBack(WriteContext stamp) {
             if (!all.isEmpty()) {
                 Change to = all.get(random.nextInt(all.size()));
-                CommandResult result = real.apply(new PersistentCommand.RollBackConfig(to.key, to.id, null, stamp))
+                CommandResult result = real.apply(new ConfigCommand.RollBackConfig(to.key, to.id, null, stamp))
                         .result();
                 assertThat(result).isEqualTo(kept.contains(to) ? CommandResult.DONE : CommandResult.ABSENT);
                 if (kept.contains(to)) {
@@ -358,7 +358,7 @@ class ConfigHistoryTest {
             if (kept.size() == all.size() && !all.isEmpty() && to >= all.get(0).at) {
                 assertThat(plan.isComplete()).as("seed %s", seed).isTrue();
             }
-            PersistentChange told = real.apply(new PersistentCommand.RewindNamespace("", to, plan.token(), stamp))
+            PersistentChange told = real.apply(new ConfigCommand.RewindNamespace("", to, plan.token(), stamp))
                     .change();
             assertThat(told.configs().stream().map(ConfigChange::key))
                     .containsExactlyElementsOf(
@@ -377,7 +377,7 @@ class ConfigHistoryTest {
         }
 
         private void trim(long before, long bytesMax) {
-            real.apply(new PersistentCommand.TrimHistory(before, bytesMax, rules));
+            real.apply(new ConfigCommand.TrimHistory(before, bytesMax, rules));
             for (Change change : List.copyOf(kept)) {
                 if (change.at < before && of(change.key).size() > 3) {
                     kept.remove(change);

@@ -58,63 +58,63 @@ class PersistentFormatTest {
     private static final ConfigKey CONFIG = new ConfigKey("dev", "shop", "app.yaml");
 
     private static final WriteContext STAMP = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000);
-    private static final PersistentCommand PUBLISH = new PersistentCommand.PublishConfig(
+    private static final PersistentCommand PUBLISH = new ConfigCommand.PublishConfig(
             CONFIG,
             new ConfigEdit("a: c", "md5-2", "yaml", "key", "app", "caller", "größer", List.of("x", "y")),
             "md5",
             STAMP);
 
     private static final PersistentCommand MARK =
-            new PersistentCommand.SetImportMarks(List.of(new ImportMark("user a", "b:1", "c")));
+            new AdminCommand.SetImportMarks(List.of(new ImportMark("user a", "b:1", "c")));
 
     /** These build the state of the pinned snapshot. */
     private static final List<PersistentCommand> WRITES = List.of(
-            new PersistentCommand.PutInstance(
+            new NamingCommand.PutInstance(
                     SERVICE,
                     new Instance("id", "127.0.1.1", 8080, 2.5, false, true, false, "east", PAIRS, "shop@@orders")),
-            new PersistentCommand.SetHealth(SERVICE, "127.0.1.1", 8080, true),
-            new PersistentCommand.PutService(
+            new NamingCommand.SetHealth(SERVICE, "127.0.1.1", 8080, true),
+            new NamingCommand.PutService(
                     SERVICE, new ServiceMetadata(true, 0.3f, PAIRS, new Selector("label", "a = b"))),
-            new PersistentCommand.PutCluster(
+            new NamingCommand.PutCluster(
                     SERVICE,
                     true,
                     "east",
                     new ClusterConfig(82, true, new HealthCheck(HealthCheck.Type.HTTP, "/up", "a:b", 204), PAIRS)),
-            new PersistentCommand.PutOverride(SERVICE, ADDRESS, new InstanceOverride(0.0, false, PAIRS, 11, 12)),
-            new PersistentCommand.PatchOverride(
+            new NamingCommand.PutOverride(SERVICE, ADDRESS, new InstanceOverride(0.0, false, PAIRS, 11, 12)),
+            new NamingCommand.PatchOverride(
                     SERVICE, OverrideTarget.WHOLE_SERVICE, new InstancePatch(3.0, true, Map.of()), 13),
-            new PersistentCommand.MergeMetadata(SERVICE, List.of(INSTANCE), PAIRS, true, 14),
-            new PersistentCommand.PutNamespace(new Namespace("dev", "Development", "größer")),
-            new PersistentCommand.SetSwitch("pushEnabled", "false"),
-            new PersistentCommand.FoundAccess("nacos", "hash-1", new SigningKey("k1", "b25l", 15, 99)),
-            new PersistentCommand.PutUser("alice", "hash-2", ""),
-            new PersistentCommand.BindRole("reader", "alice"),
-            new PersistentCommand.Grant(PERMISSION),
-            new PersistentCommand.RotateKeys(new SigningKey("k2", "dHdv", 16, 0), 17),
-            new PersistentCommand.PutConfig(
+            new NamingCommand.MergeMetadata(SERVICE, List.of(INSTANCE), PAIRS, true, 14),
+            new AdminCommand.PutNamespace(new Namespace("dev", "Development", "größer")),
+            new AdminCommand.SetSwitch("pushEnabled", "false"),
+            new AccountCommand.FoundAccess("nacos", "hash-1", new SigningKey("k1", "b25l", 15, 99)),
+            new AccountCommand.PutUser("alice", "hash-2", ""),
+            new AccountCommand.BindRole("reader", "alice"),
+            new AccountCommand.Grant(PERMISSION),
+            new AccountCommand.RotateKeys(new SigningKey("k2", "dHdv", 16, 0), 17),
+            new ConfigCommand.PutConfig(
                     CONFIG, new ConfigEntry("a: b", "md5", "yaml", "key", "app", 18, 19, -20), "old-md5"));
 
     /** The sample of a new command belongs here, where it does not change the pinned snapshot. */
     private static final List<PersistentCommand> OTHERS = List.of(
-            new PersistentCommand.RemoveInstance(SERVICE, "127.0.1.1", 8080),
-            new PersistentCommand.RemoveService(SERVICE),
-            new PersistentCommand.DropOverrides(SERVICE, List.of(ADDRESS, OverrideTarget.incarnation(INSTANCE))),
-            new PersistentCommand.EndOverrides(SERVICE, List.of(new PersistentCommand.Ended(ADDRESS, 11))),
-            new PersistentCommand.RemoveNamespace("dev"),
-            new PersistentCommand.RemoveUser("alice"),
-            new PersistentCommand.UnbindRole("reader", "alice"),
-            new PersistentCommand.Revoke(PERMISSION),
-            new PersistentCommand.RemoveConfig(CONFIG),
+            new NamingCommand.RemoveInstance(SERVICE, "127.0.1.1", 8080),
+            new NamingCommand.RemoveService(SERVICE),
+            new NamingCommand.DropOverrides(SERVICE, List.of(ADDRESS, OverrideTarget.incarnation(INSTANCE))),
+            new NamingCommand.EndOverrides(SERVICE, List.of(new NamingCommand.Ended(ADDRESS, 11))),
+            new AdminCommand.RemoveNamespace("dev"),
+            new AccountCommand.RemoveUser("alice"),
+            new AccountCommand.UnbindRole("reader", "alice"),
+            new AccountCommand.Revoke(PERMISSION),
+            new ConfigCommand.RemoveConfig(CONFIG),
             PUBLISH,
             MARK,
-            new PersistentCommand.ClearImportMarks(),
-            new PersistentCommand.DeleteConfig(CONFIG, STAMP),
-            new PersistentCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
-            new PersistentCommand.DescribeConfig(CONFIG, "", List.of(), STAMP),
-            new PersistentCommand.RollBackConfig(CONFIG, 27, "", STAMP),
-            new PersistentCommand.RewindNamespace("dev", 28, "token", STAMP),
-            new PersistentCommand.TrimHistory(29, 30),
-            new PersistentCommand.RestoreVersion(new ConfigVersion(
+            new AdminCommand.ClearImportMarks(),
+            new ConfigCommand.DeleteConfig(CONFIG, STAMP),
+            new ConfigCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
+            new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), STAMP),
+            new ConfigCommand.RollBackConfig(CONFIG, 27, "", STAMP),
+            new ConfigCommand.RewindNamespace("dev", 28, "token", STAMP),
+            new ConfigCommand.TrimHistory(29, 30),
+            new ConfigCommand.RestoreVersion(new ConfigVersion(
                     31,
                     CONFIG,
                     ConfigVersion.Change.DELETED,
@@ -123,43 +123,43 @@ class PersistentFormatTest {
                     "127.0.1.3",
                     36,
                     "")),
-            new PersistentCommand.PurgeHistory(CONFIG, 37),
-            new PersistentCommand.PutDrain(new Drain(
+            new ConfigCommand.PurgeHistory(CONFIG, 37),
+            new TrafficCommand.PutDrain(new Drain(
                     "d", List.of(new Drain.Address("a", 80), new Drain.Address("b", Drain.Address.ALL_PORTS)), 21)),
-            new PersistentCommand.RemoveDrain("d"),
-            new PersistentCommand.ExpireDrains(22),
-            new PersistentCommand.CreateNamespace(new Namespace("a", "b", "c")),
-            new PersistentCommand.UpdateNamespace(new Namespace("a", "b", "c")),
-            new PersistentCommand.CreateService(SERVICE, ServiceMetadata.plain(true)),
-            new PersistentCommand.UpdateService(SERVICE, ServiceMetadata.plain(true)));
+            new TrafficCommand.RemoveDrain("d"),
+            new TrafficCommand.ExpireDrains(22),
+            new AdminCommand.CreateNamespace(new Namespace("a", "b", "c")),
+            new AdminCommand.UpdateNamespace(new Namespace("a", "b", "c")),
+            new NamingCommand.CreateService(SERVICE, ServiceMetadata.plain(true)),
+            new NamingCommand.UpdateService(SERVICE, ServiceMetadata.plain(true)));
 
     private static final List<PersistentCommand> ACCOUNTS = List.of(
-            new PersistentCommand.PutExternalUser("ldap/a", "!b", new Account.External("ldap", "c", List.of("d"))),
-            new PersistentCommand.DefineRole("e"),
-            new PersistentCommand.CreateToken(new ApiToken("f", "ldap/a", "g", "h", true, 1, 2, 3)),
-            new PersistentCommand.RecordTokenUse(List.of(new ApiToken.Use("f", 4))),
-            new PersistentCommand.RevokeToken("i"),
-            new PersistentCommand.DeleteRole("j"),
-            new PersistentCommand.DeleteUser("k"),
-            new PersistentCommand.DemoteUser("l"));
+            new AccountCommand.PutExternalUser("ldap/a", "!b", new Account.External("ldap", "c", List.of("d"))),
+            new AccountCommand.DefineRole("e"),
+            new AccountCommand.CreateToken(new ApiToken("f", "ldap/a", "g", "h", true, 1, 2, 3)),
+            new AccountCommand.RecordTokenUse(List.of(new ApiToken.Use("f", 4))),
+            new AccountCommand.RevokeToken("i"),
+            new AccountCommand.DeleteRole("j"),
+            new AccountCommand.DeleteUser("k"),
+            new AccountCommand.DemoteUser("l"));
 
     private static final GrayRule CANARY = new GrayRule("canary", GrayRule.Kind.LABELS, "a=b,c");
     private static final List<PersistentCommand> GRAY = List.of(
-            new PersistentCommand.RestoreGray(
+            new ConfigCommand.RestoreGray(
                     CONFIG,
                     new GrayRelease(
                             new GrayRule("beta", GrayRule.Kind.ADDRESSES, "127.0.1.0/24"),
                             new ConfigEntry("d", "e", "yaml", "f", "g", 1, 2, 3))),
-            new PersistentCommand.PublishGray(
+            new ConfigCommand.PublishGray(
                     CONFIG, "canary", CANARY, new ConfigEdit("h", "i", null, "j", null, "", null, null), "k", STAMP),
-            new PersistentCommand.PromoteGray(CONFIG, "canary", "i", "", STAMP),
-            new PersistentCommand.StopGray(CONFIG, "other", "l", STAMP));
+            new ConfigCommand.PromoteGray(CONFIG, "canary", "i", "", STAMP),
+            new ConfigCommand.StopGray(CONFIG, "other", "l", STAMP));
 
     private static final List<PersistentCommand> TRAFFIC = List.of(
-            new PersistentCommand.PutZone(new Zone("east", List.of("127.0.1.0/24", "fd00::/8"))),
-            new PersistentCommand.PutTrafficRule(Traffic.defaultOf("dev"), new TrafficRule(true, 3, 40, 50)),
-            new PersistentCommand.RemoveZone("west"),
-            new PersistentCommand.RemoveTrafficRule(SERVICE));
+            new TrafficCommand.PutZone(new Zone("east", List.of("127.0.1.0/24", "fd00::/8"))),
+            new TrafficCommand.PutTrafficRule(Traffic.defaultOf("dev"), new TrafficRule(true, 3, 40, 50)),
+            new TrafficCommand.RemoveZone("west"),
+            new TrafficCommand.RemoveTrafficRule(SERVICE));
 
     static Stream<PersistentCommand> samples() {
         return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC).flatMap(List::stream);
@@ -168,7 +168,7 @@ class PersistentFormatTest {
     @Test
     void everyCommandHasASample() {
         assertThat(samples().<Class<?>>map(Object::getClass))
-                .containsExactlyInAnyOrder(PersistentCommand.class.getPermittedSubclasses());
+                .containsExactlyInAnyOrderElementsOf(RandomCommands.kinds());
     }
 
     @Test
@@ -203,9 +203,9 @@ class PersistentFormatTest {
         var explained = new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why");
 
         assertThat(List.of(
-                        new PersistentCommand.PutConfig(CONFIG, described, null),
-                        new PersistentCommand.DeleteConfigIf(CONFIG, "b", explained),
-                        new PersistentCommand.RestoreVersion(gray)))
+                        new ConfigCommand.PutConfig(CONFIG, described, null),
+                        new ConfigCommand.DeleteConfigIf(CONFIG, "b", explained),
+                        new ConfigCommand.RestoreVersion(gray)))
                 .extracting(PersistentCommand::featureLevel)
                 .containsExactly(3, 7, 9);
     }
@@ -227,8 +227,8 @@ class PersistentFormatTest {
         PersistentStore store = new PersistentStore();
         Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC).flatMap(List::stream).forEach(store::apply);
         store.apply(MARK);
-        store.apply(new PersistentCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 80)), 21)));
-        store.apply(new PersistentCommand.RestoreGray(
+        store.apply(new TrafficCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 80)), 21)));
+        store.apply(new ConfigCommand.RestoreGray(
                 new ConfigKey("dev", "shop", "next.yaml"),
                 store.state().gray().of(CONFIG).all().get(0)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -263,8 +263,8 @@ class PersistentFormatTest {
     void theRulesOfLevelFiveKeepTheirBytesAndNeedTheirLevel() throws IOException {
         WriteContext stamp = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
         for (PersistentCommand command : List.of(
-                new PersistentCommand.DeleteConfig(CONFIG, stamp),
-                new PersistentCommand.TrimHistory(29, 30, HistoryRules.LEVEL_5))) {
+                new ConfigCommand.DeleteConfig(CONFIG, stamp),
+                new ConfigCommand.TrimHistory(29, 30, HistoryRules.LEVEL_5))) {
             byte[] bytes = Golden.verified(
                     "command." + command.getClass().getSimpleName() + ".level5", CommandCodec.encode(command));
 
@@ -282,12 +282,12 @@ class PersistentFormatTest {
 
     @Test
     void aMessageKeepsItsBytesAndItsSizeAndNeedsItsLevel() throws IOException {
-        var delete = new PersistentCommand.DeleteConfig(
+        var delete = new ConfigCommand.DeleteConfig(
                 CONFIG, new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why"));
         PersistentStore store = new PersistentStore();
         store.apply(PUBLISH);
         store.apply(delete);
-        var restore = new PersistentCommand.RestoreVersion(
+        var restore = new ConfigCommand.RestoreVersion(
                 store.state().history().versions(CONFIG).get(0));
 
         for (PersistentCommand command : List.of(delete, restore)) {
@@ -317,8 +317,8 @@ class PersistentFormatTest {
     void aHistoryKeepsItsBytesItsSizeAndItsTokens() throws IOException {
         PersistentStore store = new PersistentStore();
         store.apply(PUBLISH);
-        store.apply(new PersistentCommand.DeleteConfig(CONFIG, new WriteContext("bob", "127.0.1.4", 40, 41, 2, 9_000)));
-        store.apply(new PersistentCommand.RollBackConfig(CONFIG, 2, null, new WriteContext("", "", 42, 43, 1, 9_000)));
+        store.apply(new ConfigCommand.DeleteConfig(CONFIG, new WriteContext("bob", "127.0.1.4", 40, 41, 2, 9_000)));
+        store.apply(new ConfigCommand.RollBackConfig(CONFIG, 2, null, new WriteContext("", "", 42, 43, 1, 9_000)));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StateCodec.write(store.state(), out);
 
@@ -360,7 +360,7 @@ class PersistentFormatTest {
 
     @Test
     void theDrainOfAnAreaKeepsItsBytesAndNeedsItsLevel() throws IOException {
-        var drain = new PersistentCommand.PutDrain(new Drain("d", List.of(), 1, "127.0.1.0/24", "east"));
+        var drain = new TrafficCommand.PutDrain(new Drain("d", List.of(), 1, "127.0.1.0/24", "east"));
 
         byte[] bytes = Golden.verified("command.PutDrain.level10", CommandCodec.encode(drain));
 
@@ -378,7 +378,7 @@ class PersistentFormatTest {
         byte[] bytes = Golden.verified("snapshot.importMarks", out.toByteArray());
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
-        assertThat(List.of(MARK, new PersistentCommand.ClearImportMarks()))
+        assertThat(List.of(MARK, new AdminCommand.ClearImportMarks()))
                 .extracting(PersistentCommand::featureLevel)
                 .containsOnly(6);
     }

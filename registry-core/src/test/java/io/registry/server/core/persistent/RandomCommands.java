@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Commands with random values in every component, found by reflection, so that a new kind or component is in them too. */
@@ -39,11 +40,17 @@ public final class RandomCommands {
     /** Returns all kinds of commands. */
     @SuppressWarnings("unchecked")
     static List<Class<? extends PersistentCommand>> kinds() {
-        return Arrays.stream(PersistentCommand.class.getPermittedSubclasses())
+        return recordsOf(PersistentCommand.class)
                 // The compiler chooses their order, and a seed must not depend on it.
-                .sorted(Comparator.comparing(Class::getName))
+                .sorted(Comparator.comparing(Class::getSimpleName))
                 .<Class<? extends PersistentCommand>>map(kind -> (Class<? extends PersistentCommand>) kind)
                 .toList();
+    }
+
+    private static Stream<Class<?>> recordsOf(Class<?> type) {
+        return type.isRecord()
+                ? Stream.of(type)
+                : Arrays.stream(type.getPermittedSubclasses()).flatMap(RandomCommands::recordsOf);
     }
 
     /** Returns a command of a random kind. */

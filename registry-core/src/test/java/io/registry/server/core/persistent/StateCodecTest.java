@@ -151,11 +151,11 @@ class StateCodecTest {
             store.apply(random.next());
         }
         // Random drains hardly ever outlast the random expiries.
-        store.apply(new PersistentCommand.PutDrain(new Drain("d" + seed, List.of(new Drain.Address("a", 1)), 2)));
+        store.apply(new TrafficCommand.PutDrain(new Drain("d" + seed, List.of(new Drain.Address("a", 1)), 2)));
         // A random role hardly ever has both users and permissions.
-        store.apply(new PersistentCommand.PutUser("alice", "hash", null));
-        store.apply(new PersistentCommand.BindRole("reader", "alice"));
-        store.apply(new PersistentCommand.Grant(new Permission("reader", "dev:*:*", "r")));
+        store.apply(new AccountCommand.PutUser("alice", "hash", null));
+        store.apply(new AccountCommand.BindRole("reader", "alice"));
+        store.apply(new AccountCommand.Grant(new Permission("reader", "dev:*:*", "r")));
         return store;
     }
 

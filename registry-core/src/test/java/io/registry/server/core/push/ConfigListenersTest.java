@@ -9,6 +9,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +48,7 @@ class ConfigListenersTest {
     }
 
     private void publish(ConfigKey key, String text) {
-        apply(new PersistentCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
+        apply(new ConfigCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
     }
 
     private void apply(PersistentCommand command) {
@@ -194,7 +195,7 @@ class ConfigListenersTest {
 
         publish(KEY, "1");
         publish(KEY, "2");
-        apply(new PersistentCommand.RemoveConfig(KEY));
+        apply(new ConfigCommand.RemoveConfig(KEY));
 
         assertThat(told(client)).containsExactly("delete gone+G+public", "add a+G+public", "delete a+G+public");
     }

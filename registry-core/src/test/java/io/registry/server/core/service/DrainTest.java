@@ -17,9 +17,10 @@ import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentChange;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.TrafficCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +135,7 @@ class DrainTest extends Publishers {
         Drain second = drain(HOST, 60);
 
         core.time.advance(Duration.ofSeconds(2));
-        log.propose(new PersistentCommand.ExpireDrains(first.expiresAtMillis()));
+        log.propose(new TrafficCommand.ExpireDrains(first.expiresAtMillis()));
 
         assertThat(drains.list()).containsExactly(second);
     }
@@ -142,7 +143,7 @@ class DrainTest extends Publishers {
     @Test
     void ofTwoSpellingsThatRacedTheNamedOneEnds() {
         for (String network : List.of("10.1.0.0/16", "10.1.0.5/16")) {
-            log.propose(new PersistentCommand.PutDrain(new Drain("network:" + network, List.of(), 0, network, "")));
+            log.propose(new TrafficCommand.PutDrain(new Drain("network:" + network, List.of(), 0, network, "")));
         }
 
         drains.remove(new DrainOperator.OfNetwork("10.1.0.5/16"));
@@ -166,7 +167,7 @@ class DrainTest extends Publishers {
 
     @Test
     void neitherAHoldNorTheThresholdBringsAnInstanceBack() {
-        log.propose(new PersistentCommand.PutService(
+        log.propose(new NamingCommand.PutService(
                 orders,
                 new ServiceMetadata(
                         true, 1, Map.of(), ServiceMetadata.plain(true).selector())));
@@ -228,7 +229,7 @@ class DrainTest extends Publishers {
         List<Drain.Address> many = IntStream.range(0, 9_999)
                 .mapToObj(port -> new Drain.Address("10.0.0.2", port))
                 .toList();
-        log.propose(new PersistentCommand.PutDrain(new Drain("many", many, 0)));
+        log.propose(new TrafficCommand.PutDrain(new Drain("many", many, 0)));
         drain(HOST, 0);
         drain(HOST, 60);
 
@@ -246,7 +247,7 @@ class DrainTest extends Publishers {
     }
 
     private void persist(ServiceKey service, String ip, boolean healthy) {
-        log.propose(new PersistentCommand.PutInstance(
+        log.propose(new NamingCommand.PutInstance(
                 service, new Instance("", ip, 80, 1, healthy, true, false, "DEFAULT", Map.of())));
     }
 

@@ -13,6 +13,7 @@ import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentState;
 import java.util.ArrayList;
@@ -47,12 +48,12 @@ class OverrideCostTest {
         return Stream.of(
                 put(COUNT + 1),
                 put(COUNT - 1),
-                new PersistentCommand.DropOverrides(ORDERS, List.of(target(1))),
-                new PersistentCommand.EndOverrides(ORDERS, List.of(new PersistentCommand.Ended(target(2), 0))),
-                new PersistentCommand.MergeMetadata(
+                new NamingCommand.DropOverrides(ORDERS, List.of(target(1))),
+                new NamingCommand.EndOverrides(ORDERS, List.of(new NamingCommand.Ended(target(2), 0))),
+                new NamingCommand.MergeMetadata(
                         ORDERS, List.of(new InstanceKey(IP, 1, "DEFAULT")), Map.of("tier", "gold"), false, 0),
-                new PersistentCommand.PutCluster(ORDERS, false, "DEFAULT", ClusterConfig.DEFAULT),
-                new PersistentCommand.SetHealth(ORDERS, IP, 1, false));
+                new NamingCommand.PutCluster(ORDERS, false, "DEFAULT", ClusterConfig.DEFAULT),
+                new NamingCommand.SetHealth(ORDERS, IP, 1, false));
     }
 
     @ParameterizedTest
@@ -77,8 +78,8 @@ class OverrideCostTest {
         core.witness = events::add;
 
         cost(put(2));
-        cost(new PersistentCommand.DropOverrides(ORDERS, List.of(target(1), target(4), target(1))));
-        cost(new PersistentCommand.PutOverride(ORDERS, target(3), weight(9, EXPIRED_MILLIS)));
+        cost(new NamingCommand.DropOverrides(ORDERS, List.of(target(1), target(4), target(1))));
+        cost(new NamingCommand.PutOverride(ORDERS, target(3), weight(9, EXPIRED_MILLIS)));
 
         assertThat(core.services.viewOrAbsent(ORDERS).instances())
                 .extracting(Instance::weight)
@@ -135,7 +136,7 @@ class OverrideCostTest {
     }
 
     private static PersistentCommand put(int port) {
-        return new PersistentCommand.PutOverride(ORDERS, target(port), weight(9, InstanceOverride.NEVER));
+        return new NamingCommand.PutOverride(ORDERS, target(port), weight(9, InstanceOverride.NEVER));
     }
 
     private static OverrideTarget target(int port) {

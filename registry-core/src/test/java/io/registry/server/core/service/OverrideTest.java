@@ -17,7 +17,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.InstancePatch;
 import io.registry.server.core.model.naming.OverrideTarget;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -296,13 +296,12 @@ class OverrideTest {
     @Test
     void anOverrideThatIsSetAnewMeanwhileStays() {
         PersistentStore store = new PersistentStore();
-        store.apply(new PersistentCommand.PutOverride(orders, ADDRESS, at(10)));
-        store.apply(new PersistentCommand.PutOverride(orders, INCARNATION, at(10)));
-        store.apply(new PersistentCommand.PutOverride(orders, ADDRESS, at(11)));
+        store.apply(new NamingCommand.PutOverride(orders, ADDRESS, at(10)));
+        store.apply(new NamingCommand.PutOverride(orders, INCARNATION, at(10)));
+        store.apply(new NamingCommand.PutOverride(orders, ADDRESS, at(11)));
 
-        store.apply(new PersistentCommand.EndOverrides(
-                orders,
-                List.of(new PersistentCommand.Ended(ADDRESS, 10), new PersistentCommand.Ended(INCARNATION, 10))));
+        store.apply(new NamingCommand.EndOverrides(
+                orders, List.of(new NamingCommand.Ended(ADDRESS, 10), new NamingCommand.Ended(INCARNATION, 10))));
 
         assertThat(store.state().service(orders).overrides()).containsOnly(Map.entry(ADDRESS, at(11)));
     }
@@ -311,8 +310,8 @@ class OverrideTest {
     void changingAnExpiredOverrideCreatesANewOne() {
         PersistentStore store = new PersistentStore();
         InstanceOverride expired = new InstanceOverride(7.0, false, Map.of("a", "1"), 10, 20);
-        store.apply(new PersistentCommand.PutOverride(orders, INCARNATION, expired));
-        store.apply(new PersistentCommand.MergeMetadata(orders, List.of(KEY), Map.of("b", "2"), false, 20));
+        store.apply(new NamingCommand.PutOverride(orders, INCARNATION, expired));
+        store.apply(new NamingCommand.MergeMetadata(orders, List.of(KEY), Map.of("b", "2"), false, 20));
 
         assertThat(store.state().service(orders).overrides())
                 .containsOnly(Map.entry(
@@ -323,8 +322,8 @@ class OverrideTest {
     void changingAnOverrideKeepsItsExpiry() {
         PersistentStore store = new PersistentStore();
         InstanceOverride set = new InstanceOverride(7.0, false, Map.of("a", "1"), 10, 20);
-        store.apply(new PersistentCommand.PutOverride(orders, INCARNATION, set));
-        store.apply(new PersistentCommand.PatchOverride(orders, INCARNATION, new InstancePatch(8.0, null, null), 19));
+        store.apply(new NamingCommand.PutOverride(orders, INCARNATION, set));
+        store.apply(new NamingCommand.PatchOverride(orders, INCARNATION, new InstancePatch(8.0, null, null), 19));
 
         assertThat(store.state().service(orders).overrides())
                 .containsOnly(Map.entry(INCARNATION, new InstanceOverride(8.0, false, Map.of("a", "1"), 19, 20)));

@@ -16,6 +16,7 @@ import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ class TwoKindsTest {
     void ephemeralInstancesReappearAfterTheLastPersistentOne() {
         publish(orders);
         persist(orders);
-        propose(new PersistentCommand.RemoveInstance(orders, "10.0.0.9", 90));
+        propose(new NamingCommand.RemoveInstance(orders, "10.0.0.9", 90));
 
         assertThat(core.shown(orders)).containsExactly("10.0.0.1:80");
         assertThat(core.services.ephemeral(orders)).isTrue();
@@ -80,7 +81,7 @@ class TwoKindsTest {
         assertThat(core.shown(orders)).containsExactly("10.0.0.9:90");
 
         ServiceKey stock = service("stock");
-        core.store.apply(new PersistentCommand.PutInstance(stock, persistent()));
+        core.store.apply(new NamingCommand.PutInstance(stock, persistent()));
         assertThat(core.services.view(stock))
                 .as("committed, and not seen here yet")
                 .isNull();
@@ -94,12 +95,12 @@ class TwoKindsTest {
     @Test
     void aServiceThatAnOperatorCreatedAsPersistentHidesWhatClientsPublish() {
         publish(orders);
-        propose(new PersistentCommand.PutService(orders, ServiceMetadata.plain(false)));
+        propose(new NamingCommand.PutService(orders, ServiceMetadata.plain(false)));
 
         assertThat(core.shown(orders)).isEmpty();
         assertThat(core.services.viewOrAbsent(orders).hasInstances()).isFalse();
         assertThat(core.services.hidden(orders)).containsOnlyKeys(CLIENT);
-        propose(new PersistentCommand.RemoveService(orders));
+        propose(new NamingCommand.RemoveService(orders));
         assertThat(core.shown(orders)).containsExactly("10.0.0.1:80");
     }
 
@@ -129,7 +130,7 @@ class TwoKindsTest {
     }
 
     private void persist(ServiceKey service) {
-        propose(new PersistentCommand.PutInstance(service, persistent()));
+        propose(new NamingCommand.PutInstance(service, persistent()));
     }
 
     private static Instance persistent() {

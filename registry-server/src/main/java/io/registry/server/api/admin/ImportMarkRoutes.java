@@ -1,8 +1,8 @@
 package io.registry.server.api.admin;
 
 import io.registry.server.core.command.NodeLimits;
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.ImportMark;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.query.Page;
@@ -91,7 +91,7 @@ final class ImportMarkRoutes {
             NodeLimits.checkText("remote", mark.remote(), REMOTE_MAX);
             NodeLimits.checkText("fingerprint", mark.fingerprint(), FINGERPRINT_MAX);
         }
-        call.await(log.propose(new PersistentCommand.SetImportMarks(marks)));
+        call.await(log.propose(new AdminCommand.SetImportMarks(marks)));
         return RecordJson.success(true);
     }
 
@@ -101,7 +101,7 @@ final class ImportMarkRoutes {
     }
 
     private Response clear(HttpCall call) {
-        call.await(log.propose(new PersistentCommand.ClearImportMarks()));
+        call.await(log.propose(new AdminCommand.ClearImportMarks()));
         return RecordJson.success(true);
     }
 }

@@ -3,6 +3,7 @@ package io.registry.server.raft.disk;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.ByteBuffer;
@@ -38,8 +39,8 @@ public record DiskSpaceCheck(DiskBudget disk, PersistentStore store) {
         }
         PersistentCommand command = CommandCodec.decode(ByteBuffer.wrap(entry));
         // Versions do not count as growth, but they may be what keeps a snapshot from fitting.
-        return command instanceof PersistentCommand.TrimHistory
-                || command instanceof PersistentCommand.PurgeHistory
+        return command instanceof ConfigCommand.TrimHistory
+                || command instanceof ConfigCommand.PurgeHistory
                 || store.growth(command) < 0;
     }
 }

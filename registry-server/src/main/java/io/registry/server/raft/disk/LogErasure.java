@@ -3,6 +3,7 @@ package io.registry.server.raft.disk;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ClusterSwitches;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.storage.AtomicFile;
@@ -73,7 +74,7 @@ public final class LogErasure {
 
     /** Returns a command without effect that every release with purges can apply: no entry has an empty group. */
     static PersistentCommand padding() {
-        return new PersistentCommand.RemoveConfig(new ConfigKey("", "", "-".repeat(PADDING_BYTES)));
+        return new ConfigCommand.RemoveConfig(new ConfigKey("", "", "-".repeat(PADDING_BYTES)));
     }
 
     /**

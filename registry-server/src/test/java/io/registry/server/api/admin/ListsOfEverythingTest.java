@@ -31,6 +31,7 @@ import io.registry.server.core.client.Publication;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.SubscriberSearch;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Switches;
@@ -139,7 +140,7 @@ class ListsOfEverythingTest {
     void namesOfServicesAreRefusedWhereTheyWouldBeTooManyBytes() {
         for (int i = 0; i < 12_000; i++) {
             ServiceKey service = new ServiceKey(i % 100 == 0 ? "few" : "many", "G", LONG + i);
-            keep(new PersistentCommand.PutService(service, ServiceMetadata.plain(false)));
+            keep(new NamingCommand.PutService(service, ServiceMetadata.plain(false)));
         }
 
         for (String query : List.of("", "namespaceId=many")) {
@@ -156,9 +157,9 @@ class ListsOfEverythingTest {
         ServiceKey orders = service("orders");
         String ip = "\u540d".repeat(120);
         for (int i = 0; i < 48_000; i++) {
-            node.store.apply(new PersistentCommand.PutInstance(orders, CoreFixture.instance(ip + i, 80)));
+            node.store.apply(new NamingCommand.PutInstance(orders, CoreFixture.instance(ip + i, 80)));
         }
-        keep(new PersistentCommand.PutInstance(orders, CoreFixture.instance("10.0.0.1", 80)));
+        keep(new NamingCommand.PutInstance(orders, CoreFixture.instance("10.0.0.1", 80)));
 
         assertThatThrownBy(() -> get("/v3/admin/ns/client/list", ""))
                 .isInstanceOf(RegistryException.class)
@@ -190,7 +191,7 @@ class ListsOfEverythingTest {
         ServiceKey orders = service("orders");
         Map<String, String> metadata = Map.of("pad", "\u540d".repeat(1_000));
         for (int i = 0; i < 6_000; i++) {
-            node.store.apply(new PersistentCommand.PutInstance(
+            node.store.apply(new NamingCommand.PutInstance(
                     orders, new Instance("", "10.0.0.1", i, 1, i % 100 == 0, true, false, "DEFAULT", metadata)));
         }
         new PersistentStore().restore(node.store.state()).forEach(node.services::changed);
@@ -215,7 +216,7 @@ class ListsOfEverythingTest {
             ClientId id = new ClientId("c" + client);
             node.loop.post(() -> node.distro.publish(id, ClientKind.CONNECTION, data, List.of(orders)));
         }
-        keep(new PersistentCommand.PutService(orders, ServiceMetadata.plain(false)));
+        keep(new NamingCommand.PutService(orders, ServiceMetadata.plain(false)));
 
         String found = text(get("/v3/admin/core/cluster/distro/service/verify", "serviceName=orders"));
 
@@ -245,7 +246,7 @@ class ListsOfEverythingTest {
     @Test
     void targetsForPrometheusHaveTheBoundOfTheirNode() {
         for (int i = 0; i < 500; i++) {
-            keep(new PersistentCommand.PutInstance(service("orders"), CoreFixture.instance("10.0.0." + i, 80)));
+            keep(new NamingCommand.PutInstance(service("orders"), CoreFixture.instance("10.0.0." + i, 80)));
         }
 
         assertThatThrownBy(() -> get("/prometheus", ""))

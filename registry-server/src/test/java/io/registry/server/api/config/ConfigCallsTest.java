@@ -10,7 +10,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosRoutes;
 import io.registry.server.http.PageBody;
@@ -83,7 +83,7 @@ class ConfigCallsTest {
     void storedKeyThatFitsNoHeaderIsLeftOutOfItAndStaysEditable() {
         String key = "ключ";
         member.store.apply(
-                new PersistentCommand.PutConfig(KEY, new ConfigEntry("x", "md5", "text", key, "", 1, 1, 1), null));
+                new ConfigCommand.PutConfig(KEY, new ConfigEntry("x", "md5", "text", key, "", 1, 1, 1), null));
 
         assertThat(call("GET", V1, ENTRY).headers()).containsKey("Content-MD5").doesNotContainKey("Encrypted-Data-Key");
         // The console sends the key back with every edit, and an import brings it back from an export.
@@ -100,7 +100,7 @@ class ConfigCallsTest {
         ConfigEntry entry = new ConfigEntry("x".repeat(PageBody.BYTES_MAX / 2), "md5", "text", "", "", 1, 1, 1);
         Stream.of("a", "b", "c")
                 .forEach(name ->
-                        member.store.apply(new PersistentCommand.PutConfig(new ConfigKey("", "G", name), entry, null)));
+                        member.store.apply(new ConfigCommand.PutConfig(new ConfigKey("", "G", name), entry, null)));
 
         assertThatThrownBy(() -> call("GET", V1, "search=blur&pageSize=1000"))
                 .isInstanceOfSatisfying(

@@ -21,7 +21,9 @@ import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
+import io.registry.server.core.persistent.AdminCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
 import java.util.Map;
@@ -157,14 +159,14 @@ class KeptTextsTest {
     void overridesNamespacesUsersAndPermissionsAreCounted() {
         PersistentStore store = core.store;
         for (int i = 0; i < 10_000; i++) {
-            store.apply(new PersistentCommand.PutNamespace(new Namespace("n" + i, "n", "")));
-            store.apply(new PersistentCommand.PutUser("u" + i, "hash", null));
-            store.apply(new PersistentCommand.BindRole("r", "u0"));
-            store.apply(new PersistentCommand.Grant(new Permission("r", "n" + i + ":*:*", "r")));
+            store.apply(new AdminCommand.PutNamespace(new Namespace("n" + i, "n", "")));
+            store.apply(new AccountCommand.PutUser("u" + i, "hash", null));
+            store.apply(new AccountCommand.BindRole("r", "u0"));
+            store.apply(new AccountCommand.Grant(new Permission("r", "n" + i + ":*:*", "r")));
         }
         for (int i = 0; i < 100_000; i++) {
             OverrideTarget target = OverrideTarget.address("10.0." + i / 250 + "." + i % 250, 80);
-            store.apply(new PersistentCommand.PutOverride(orders, target, InstanceOverride.NONE));
+            store.apply(new NamingCommand.PutOverride(orders, target, InstanceOverride.NONE));
         }
         LateLog log = new LateLog(store);
         NamespaceOperator namespaces = new NamespaceOperator(log, store, core.services);

@@ -17,6 +17,8 @@ import io.registry.server.core.Trio;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
+import io.registry.server.core.persistent.AdminCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.Switches;
 import io.registry.server.core.service.ServiceManager;
@@ -110,7 +112,7 @@ class OrphanTimeoutTest {
     @Test
     void anOverrideSetsTheTimeout() {
         register(Map.of());
-        commit(new PersistentCommand.PutOverride(
+        commit(new NamingCommand.PutOverride(
                 ORDERS,
                 OverrideTarget.WHOLE_SERVICE,
                 new InstanceOverride(null, null, NINETY_SECONDS, 1, InstanceOverride.NEVER)));
@@ -218,11 +220,11 @@ class OrphanTimeoutTest {
     @Test
     void orphanStaysWhileHealthChecksAreOff() {
         register(Map.of());
-        commit(new PersistentCommand.SetSwitch(Switches.CHECK, "false"));
+        commit(new AdminCommand.SetSwitch(Switches.CHECK, "false"));
         killOwner();
         assertAt(100, Listed.HEALTHY);
 
-        commit(new PersistentCommand.SetSwitch(Switches.CHECK, "true"));
+        commit(new AdminCommand.SetSwitch(Switches.CHECK, "true"));
 
         assertAt(131, Listed.ABSENT);
     }

@@ -3,7 +3,7 @@ package io.registry.server.e2e.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.core.model.account.Permission;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
@@ -154,9 +154,9 @@ class AnyMemberWritesTest {
     void aRestoreThroughAnyMemberBringsAllRolesAndPermissions(@TempDir Path directory) throws IOException {
         PersistentStore saved = new PersistentStore();
         for (int i = 0; i < 40; i++) {
-            saved.apply(new PersistentCommand.PutUser("user" + i, "hash", ""));
-            saved.apply(new PersistentCommand.BindRole("role" + i, "user" + i));
-            saved.apply(new PersistentCommand.Grant(new Permission("role" + i, "dev:*:*", "r")));
+            saved.apply(new AccountCommand.PutUser("user" + i, "hash", ""));
+            saved.apply(new AccountCommand.BindRole("role" + i, "user" + i));
+            saved.apply(new AccountCommand.Grant(new Permission("role" + i, "dev:*:*", "r")));
         }
         Path file = directory.resolve("accounts.backup");
         try (OutputStream out = Files.newOutputStream(file)) {

@@ -8,7 +8,9 @@ import io.registry.server.core.LateLog;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.AccountCommand;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSchedule;
@@ -159,17 +161,17 @@ class ScheduledBackupsTest {
     private static PersistentStore withInstances(String administratorHash, int instances) {
         PersistentStore store = holding(administratorHash, 0, 0);
         for (int port = 1; port <= instances; port++) {
-            store.apply(new PersistentCommand.PutInstance(
-                    new ServiceKey("public", "G", "db"), Instance.of("127.0.0.9", port)));
+            store.apply(
+                    new NamingCommand.PutInstance(new ServiceKey("public", "G", "db"), Instance.of("127.0.0.9", port)));
         }
         return store;
     }
 
     private static PersistentStore holding(String administratorHash, int entries, long firstWriteId) {
         PersistentStore store = new PersistentStore();
-        store.apply(new PersistentCommand.FoundAccess("nacos", administratorHash, new SigningKey("k", "b25l", 1, 0)));
+        store.apply(new AccountCommand.FoundAccess("nacos", administratorHash, new SigningKey("k", "b25l", 1, 0)));
         for (int i = 0; i < entries; i++) {
-            store.apply(new PersistentCommand.PutConfig(
+            store.apply(new ConfigCommand.PutConfig(
                     new ConfigKey("", "G", "e" + i),
                     new ConfigEntry("text", "md5", "text", "", "", 1, 1, firstWriteId + i),
                     null));

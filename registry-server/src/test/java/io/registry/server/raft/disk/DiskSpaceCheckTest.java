@@ -3,8 +3,9 @@ package io.registry.server.raft.disk;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandCodec;
-import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,9 @@ class DiskSpaceCheckTest {
         DiskSpaceCheck admission =
                 new DiskSpaceCheck(new DiskBudget(directory, Long.MAX_VALUE / 2, () -> 0), new PersistentStore());
 
-        assertThatThrownBy(() -> admission.check(CommandCodec.encode(new PersistentCommand.SetSwitch("a", "b"))))
+        assertThatThrownBy(() -> admission.check(CommandCodec.encode(new AdminCommand.SetSwitch("a", "b"))))
                 .hasMessageContaining("bytes left");
-        assertThatCode(() -> admission.check(CommandCodec.encode(new PersistentCommand.TrimHistory(0, 0))))
+        assertThatCode(() -> admission.check(CommandCodec.encode(new ConfigCommand.TrimHistory(0, 0))))
                 .doesNotThrowAnyException();
     }
 }

@@ -84,12 +84,6 @@ public record Accounts(
                 .orElse(null);
     }
 
-    /** Ignores the last use. */
-    public boolean has(ApiToken token) {
-        ApiToken stored = tokens.get(token.id());
-        return stored != null && stored.hash().equals(token.hash());
-    }
-
     /** Returns the key that signs new tokens, if any. */
     public @Nullable SigningKey newestKey() {
         SigningKey newest = null;
@@ -206,11 +200,11 @@ public record Accounts(
         return withKeys(rotated);
     }
 
-    private Accounts withKeys(TreePMap<String, SigningKey> newKeys) {
+    public Accounts withKeys(TreePMap<String, SigningKey> newKeys) {
         return new Accounts(users, permissions, newKeys, definedRoles, tokens);
     }
 
-    private Accounts withPermissions(TreePSet<Permission> newPermissions) {
+    public Accounts withPermissions(TreePSet<Permission> newPermissions) {
         return new Accounts(users, newPermissions, keys, definedRoles, tokens);
     }
 
@@ -219,6 +213,10 @@ public record Accounts(
     }
 
     public Accounts withUser(Account user) {
-        return new Accounts(users.plus(user.name(), user), permissions, keys, definedRoles, tokens);
+        return withUsers(users.plus(user.name(), user));
+    }
+
+    public Accounts withUsers(TreePMap<String, Account> newUsers) {
+        return new Accounts(newUsers, permissions, keys, definedRoles, tokens);
     }
 }

@@ -4,6 +4,7 @@ import io.registry.server.core.model.config.EntryVersions.Rank;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -101,8 +102,9 @@ public final class ConfigHistory {
         return ConfigKey.within(namespace, trails).keySet();
     }
 
-    public Set<ConfigKey> keys() {
-        return trails.keySet();
+    /** Returns all versions, by entry and then the oldest first. */
+    public Stream<ConfigVersion> all() {
+        return trails.values().stream().flatMap(each -> each.versions().values().stream());
     }
 
     public HistoryMarks marks() {

@@ -1,0 +1,318 @@
+package io.registry.server.core.persistent;
+
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands that change configuration entries, their history and their gray releases.
+ *
+ * @see ConfigStorage
+ */
+public sealed interface ConfigCommand extends PersistentCommand {
+
+    /** A command that records versions in the history. */
+    sealed interface Versioned extends ConfigCommand {
+        WriteContext stamp();
+
+        @Override
+        default int levelOfValues() {
+            return FeatureLevel.neededBy(stamp());
+        }
+    }
+
+    /**
+     * Creates or replaces a configuration entry without a version: in a restore, or while a member is too old for
+     * {@link PublishConfig}.
+     *
+     * @param replaces the expected MD5 of an existing entry; null for an unconditional write. A missing entry is always
+     *     created
+     */
+    record PutConfig(
+            ConfigKey key, ConfigEntry entry, @Nullable String replaces) implements ConfigCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            if (before != null && replaces != null && !before.md5().equals(replaces)) {
+                return editor.conflict();
+            }
+            return editor.setConfig(key, before == null ? entry : entry.replacing(before));
+        }
+
+        @Override
+        public int levelOfValues() {
+            return entry.isPlain() ? FeatureLevel.CONFIGURATION : FeatureLevel.HISTORY;
+        }
+    }
+
+    /** Removes a configuration entry without a version, while a member is too old for {@link DeleteConfig}. */
+    record RemoveConfig(ConfigKey key) implements ConfigCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().configuration().containsKey(key) ? editor.setConfig(key, null) : editor.absent();
+        }
+    }
+
+    /**
+     * Creates or edits a configuration entry, and records a version. An edit that changes nothing records none.
+     *
+     * @param replaces as in {@link PutConfig}; it must hold even if the edit changes nothing
+     */
+    record PublishConfig(
+            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            // A client that edits the gray text which it has read must not make that everybody's.
+            if (replaces != null
+                    && (before == null
+                            ? editor.state().gray().of(key).hasText(replaces)
+                            : !before.md5().equals(replaces))) {
+                return editor.conflict();
+            }
+            return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);
+        }
+    }
+
+    /** Sets the description and the tags of an existing entry, and records a version. Null keeps what is stored. */
+    record DescribeConfig(
+            ConfigKey key,
+            @Nullable String description,
+            @Nullable List<String> tags,
+            WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            if (before == null) {
+                return editor.absent();
+            }
+            ConfigEdit edit = new ConfigEdit(
+                    before.text(), before.md5(), null, before.encryptedDataKey(), null, "", description, tags);
+            return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);
+        }
+    }
+
+    /** Removes a configuration entry and its gray releases, and records their versions. */
+    record DeleteConfig(ConfigKey key, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.state().texts(key).isAbsent() ? editor.absent() : editor.changeConfig(key, null, stamp);
+        }
+    }
+
+    /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
+    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigEntry before = editor.state().configuration().get(key);
+            return before == null || before.md5().equals(expectedMd5)
+                    ? new DeleteConfig(key, stamp).applyTo(editor)
+                    : editor.conflict();
+        }
+    }
+
+    /**
+     * Stores the entry of one of its versions again, and records a version.
+     *
+     * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
+     */
+    record RollBackConfig(
+            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigVersion version = editor.state().history().version(versionId);
+            if (version == null || !version.key().equals(key) || version.gray() != null) {
+                return editor.absent();
+            }
+            ConfigEntry before = editor.state().configuration().get(key);
+            if (expectedMd5 != null && !expectedMd5.equals(before == null ? "" : before.md5())) {
+                return editor.conflict();
+            }
+            return editor.changeConfig(key, version.entry(), stamp);
+        }
+    }
+
+    /** Takes all steps of a {@link Rewind}, if that still has this token, and records a version for each. */
+    record RewindNamespace(String namespace, long toMillis, String token, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            Rewind plan = Rewind.plan(editor.state(), namespace, toMillis, stamp.atMillis(), stamp.rules());
+            if (!plan.token().equals(token)) {
+                return editor.conflict();
+            }
+            List<ConfigChange> changes = new ArrayList<>();
+            for (Rewind.Step step : plan.steps()) {
+                changes.addAll(
+                        editor.changeConfig(step.key(), step.target(), stamp).configs());
+            }
+            return PersistentChange.of(changes);
+        }
+    }
+
+    /** Drops versions from before a time, except the last few of each entry, and those that exceed a size. */
+    record TrimHistory(long beforeMillis, long bytesMax, HistoryRules rules) implements ConfigCommand {
+
+        /** A trim as members below {@link FeatureLevel#HISTORY_SHARES} make it. */
+        public TrimHistory(long beforeMillis, long bytesMax) {
+            this(beforeMillis, bytesMax, HistoryRules.LEVEL_3);
+        }
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            PersistentState state = editor.state();
+            return editor.setHistory(state.history()
+                    .trimmed(
+                            beforeMillis, bytesMax, rules, state.configuration().size()));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
+        }
+
+        @Override
+        public int levelOfValues() {
+            return FeatureLevel.neededBy(rules);
+        }
+    }
+
+    /** Drops all versions of an entry. It has an effect even without any, since the log may still hold their texts. */
+    record PurgeHistory(ConfigKey key, long writeId) implements ConfigCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            editor.setHistory(editor.state().history().without(key));
+            return editor.set(AdminStorage.SWITCHES, ClusterSwitches.LAST_PURGE, Long.toHexString(writeId));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
+        }
+    }
+
+    /** Adds a version from a backup, unless its id is taken. What happened after that backup is unknown. */
+    record RestoreVersion(ConfigVersion version) implements ConfigCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigHistory history = editor.state().history();
+            if (history.version(version.id()) != null) {
+                return editor.conflict();
+            }
+            ConfigVersion shared = version.sharing(
+                    version.key(), editor.state().configuration().get(version.key()));
+            return editor.setHistory(history.with(history.marks().interrupted()).plus(shared));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
+        }
+
+        @Override
+        public int levelOfValues() {
+            return version.gray() != null
+                    ? FeatureLevel.GRAY_RELEASES
+                    : version.message().isEmpty() ? FeatureLevel.HISTORY : FeatureLevel.MESSAGES_AND_PURGES;
+        }
+    }
+
+    /**
+     * Starts or changes a gray release, and records a version. One too many is a conflict.
+     *
+     * @param rule null to keep that of the release, which must then exist; likewise {@code edit}
+     * @param replaces the expected MD5 of the release's text, if it has one; null for an unconditional write
+     */
+    record PublishGray(
+            ConfigKey key,
+            String name,
+            @Nullable GrayRule rule,
+            @Nullable ConfigEdit edit,
+            @Nullable String replaces,
+            WriteContext stamp)
+            implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            GrayReleases releases = editor.state().gray().of(key);
+            GrayRelease before = releases.named(name);
+            if (before == null) {
+                if (rule == null || edit == null) {
+                    return editor.absent();
+                }
+                return releases.isFullFor(name)
+                        ? editor.conflict()
+                        : editor.changeGray(key, name, new GrayRelease(rule, edit.applyTo(null, stamp)), stamp);
+            }
+            if (replaces != null && !replaces.equals(before.entry().md5())) {
+                return editor.conflict();
+            }
+            ConfigEntry content = edit == null ? before.entry() : edit.applyTo(before.entry(), stamp);
+            return editor.changeGray(key, name, new GrayRelease(rule == null ? before.rule() : rule, content), stamp);
+        }
+    }
+
+    /**
+     * Ends a gray release, and records a version.
+     *
+     * @param grayMd5 that of the release's text; null for an unconditional write
+     */
+    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            GrayRelease release = editor.state().gray().of(key).named(name);
+            if (release == null) {
+                return editor.absent();
+            }
+            return grayMd5 == null || grayMd5.equals(release.entry().md5())
+                    ? editor.changeGray(key, name, null, stamp)
+                    : editor.conflict();
+        }
+    }
+
+    /**
+     * Makes the text of a gray release the plain one and ends the release, in one step. Records a version of each.
+     *
+     * @param plainMd5 as in {@link RollBackConfig}
+     */
+    record PromoteGray(
+            ConfigKey key,
+            String name,
+            String grayMd5,
+            @Nullable String plainMd5,
+            WriteContext stamp) implements Versioned {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            ConfigTexts texts = editor.state().texts(key);
+            GrayRelease release = texts.gray().named(name);
+            if (release == null) {
+                return editor.absent();
+            }
+            ConfigEntry plain = texts.plain();
+            if (!grayMd5.equals(release.entry().md5())
+                    || plainMd5 != null && !plainMd5.equals(plain == null ? "" : plain.md5())) {
+                return editor.conflict();
+            }
+            editor.changeGray(key, name, null, stamp);
+            return editor.changeConfig(key, release.promoted(plain), stamp);
+        }
+    }
+
+    /** Adds a gray release from a backup, without a version. */
+    record RestoreGray(ConfigKey key, GrayRelease release) implements ConfigCommand {
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            return editor.setGray(key, editor.state().gray().of(key).with(release));
+        }
+    }
+}

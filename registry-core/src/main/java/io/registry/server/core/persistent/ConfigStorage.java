@@ -1,0 +1,520 @@
+package io.registry.server.core.persistent;
+
+import static io.registry.server.core.persistent.CommandKind.command;
+
+import io.registry.server.codec.DecodeException;
+import io.registry.server.codec.Messages;
+import io.registry.server.core.model.config.ConfigBytes;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.HistoryMarks;
+import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.ConfigCommand.DeleteConfig;
+import io.registry.server.core.persistent.ConfigCommand.DeleteConfigIf;
+import io.registry.server.core.persistent.ConfigCommand.DescribeConfig;
+import io.registry.server.core.persistent.ConfigCommand.PromoteGray;
+import io.registry.server.core.persistent.ConfigCommand.PublishConfig;
+import io.registry.server.core.persistent.ConfigCommand.PublishGray;
+import io.registry.server.core.persistent.ConfigCommand.PurgeHistory;
+import io.registry.server.core.persistent.ConfigCommand.PutConfig;
+import io.registry.server.core.persistent.ConfigCommand.RemoveConfig;
+import io.registry.server.core.persistent.ConfigCommand.RestoreGray;
+import io.registry.server.core.persistent.ConfigCommand.RestoreVersion;
+import io.registry.server.core.persistent.ConfigCommand.RewindNamespace;
+import io.registry.server.core.persistent.ConfigCommand.RollBackConfig;
+import io.registry.server.core.persistent.ConfigCommand.StopGray;
+import io.registry.server.core.persistent.ConfigCommand.TrimHistory;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
+import io.registry.server.schema.PersistentProto;
+import io.registry.server.schema.PersistentProto.Entry.CommandCase;
+import io.registry.server.schema.PersistentProto.Record.ContentCase;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.pcollections.TreePMap;
+
+/**
+ * Describes how configuration entries, their history and their gray releases are stored:
+ * as records in snapshots and backups, and as commands in the log.
+ */
+public final class ConfigStorage {
+
+    public static final RecordKind<ConfigKey, ConfigEntry> ENTRIES = RecordKind.encoded(
+                    ContentCase.CONFIG,
+                    in -> Map.entry(
+                            fromMessage(in.getConfig().getKey()),
+                            fromMessage(in.getConfig().getEntry())),
+                    (out, key, entry) ->
+                            out.getConfigBuilder().setKey(toMessage(key)).setEntry(toMessage(entry)))
+            .inMap(PersistentState::configuration, (state, entries) -> state.configuration = entries)
+            .sized(ConfigBytes::config)
+            .restoredBy((key, entry) -> Stream.of(new PutConfig(key, entry, null)))
+            .replacesIf((saved, present) -> present.md5().equals(saved.md5())
+                    && (present.description().isEmpty() || present.description().equals(saved.description()))
+                    && saved.tags().containsAll(present.tags()))
+            .verifiedAs(
+                    (key, entry) -> "entry " + key,
+                    (saved, present) -> present != null
+                            && present.writeId() == saved.writeId()
+                            && present.md5().equals(saved.md5()));
+
+    public static final RecordKind<ConfigKey, GrayRelease> GRAY_RELEASES = RecordKind.encoded(
+                    ContentCase.GRAY_RELEASE,
+                    in -> Map.entry(fromMessage(in.getGrayRelease().getKey()), fromMessage(in.getGrayRelease())),
+                    (out, key, release) -> out.setGrayRelease(toMessage(key, release)))
+            .listedBy(state -> state.gray().byEntry().entrySet().stream()
+                    .flatMap(each -> grayRecords(each.getKey(), each.getValue())))
+            .foundBy((state, key, release) -> state.gray().of(key).named(release.name()))
+            .loadedBy(state -> (key, release) ->
+                    state.gray = state.gray.with(key, state.gray.of(key).with(release)))
+            .sized(ConfigBytes::grayRelease)
+            .restoredBy((key, release) -> Stream.of(new RestoreGray(key, release)))
+            .verifiedAs((key, release) -> "gray release of " + key);
+
+    /** When a release ended. This follows the remaining releases of its entry, so {@link #GRAY_RELEASES} lists it. */
+    static final RecordKind<ConfigKey, Long> GRAY_ENDS = RecordKind.encoded(
+                    ContentCase.GRAY_END,
+                    in -> Map.entry(
+                            fromMessage(in.getGrayEnd().getKey()),
+                            in.getGrayEnd().getAtMillis()),
+                    (out, key, at) ->
+                            out.getGrayEndBuilder().setKey(toMessage(key)).setAtMillis(at))
+            .loadedBy(state -> (key, at) ->
+                    state.gray = state.gray.with(key, state.gray.of(key).changedAt(at)));
+
+    /** They have no size here, because the history has its own bound. That bound may drop some during a restore. */
+    public static final RecordKind<Long, ConfigVersion> VERSIONS = RecordKind.encoded(
+                    ContentCase.VERSION,
+                    in -> Map.entry(in.getVersion().getId(), fromMessage(in.getVersion())),
+                    (out, id, version) -> out.setVersion(toMessage(version)))
+            .listedBy(state -> state.history().all().map(each -> ConfigStorage.VERSIONS.record(each.id(), each)))
+            .foundBy((state, id, version) -> state.history().version(id))
+            .loadedBy(VersionLoader::new)
+            .restoredBy((id, version) -> Stream.of(new RestoreVersion(version)))
+            .verifiedAs(
+                    (id, version) -> "version of " + version.key(),
+                    (saved, present) -> present == null || present.equals(saved));
+
+    /** There is at most one such record, so its key is empty. */
+    static final RecordKind<String, HistoryMarks> HISTORY_MARKS = RecordKind.encoded(
+                    ContentCase.HISTORY,
+                    in -> Map.entry("", fromMessage(in.getHistory())),
+                    (out, key, marks) -> out.setHistory(toMessage(marks)))
+            .listedBy(state -> Stream.of(state.history().marks())
+                    .filter(marks -> !marks.equals(HistoryMarks.NONE))
+                    .map(marks -> ConfigStorage.HISTORY_MARKS.record("", marks)))
+            .loadedBy(state -> (key, marks) -> state.history = state.history.with(marks));
+
+    static final List<CommandKind> COMMANDS = List.of(
+            command(PutConfig.class, CommandCase.PUT_CONFIG, FeatureLevel.CONFIGURATION)
+                    .written((put, out) -> {
+                        var message = out.getPutConfigBuilder()
+                                .setKey(toMessage(put.key()))
+                                .setEntry(toMessage(put.entry()));
+                        if (put.replaces() != null) {
+                            message.setReplaces(put.replaces());
+                        }
+                    })
+                    .read(in -> {
+                        var put = in.getPutConfig();
+                        return new PutConfig(
+                                fromMessage(put.getKey()),
+                                fromMessage(put.getEntry()),
+                                put.hasReplaces() ? put.getReplaces() : null);
+                    }),
+            command(RemoveConfig.class, CommandCase.REMOVE_CONFIG, FeatureLevel.CONFIGURATION)
+                    .written((remove, out) -> out.getRemoveConfigBuilder().setKey(toMessage(remove.key())))
+                    .read(in ->
+                            new RemoveConfig(fromMessage(in.getRemoveConfig().getKey()))),
+            command(PublishConfig.class, CommandCase.PUBLISH_CONFIG, FeatureLevel.HISTORY)
+                    .written((publish, out) -> {
+                        var message = out.getPublishConfigBuilder()
+                                .setKey(toMessage(publish.key()))
+                                .setEdit(toMessage(publish.edit()))
+                                .setStamp(toMessage(publish.stamp()));
+                        if (publish.replaces() != null) {
+                            message.setReplaces(publish.replaces());
+                        }
+                    })
+                    .read(in -> {
+                        var publish = in.getPublishConfig();
+                        return new PublishConfig(
+                                fromMessage(publish.getKey()),
+                                fromMessage(publish.getEdit()),
+                                publish.hasReplaces() ? publish.getReplaces() : null,
+                                fromMessage(publish.getStamp()));
+                    }),
+            command(DescribeConfig.class, CommandCase.DESCRIBE_CONFIG, FeatureLevel.VERSION_1_1)
+                    .written((describe, out) -> {
+                        var message = out.getDescribeConfigBuilder()
+                                .setKey(toMessage(describe.key()))
+                                .setStamp(toMessage(describe.stamp()));
+                        if (describe.description() != null) {
+                            message.setDescription(describe.description());
+                        }
+                        if (describe.tags() != null) {
+                            message.getTagsBuilder().addAllTags(describe.tags());
+                        }
+                    })
+                    .read(in -> {
+                        var describe = in.getDescribeConfig();
+                        return new DescribeConfig(
+                                fromMessage(describe.getKey()),
+                                describe.hasDescription() ? describe.getDescription() : null,
+                                describe.hasTags()
+                                        ? List.copyOf(describe.getTags().getTagsList())
+                                        : null,
+                                fromMessage(describe.getStamp()));
+                    }),
+            command(DeleteConfig.class, CommandCase.DELETE_CONFIG, FeatureLevel.HISTORY)
+                    .written((delete, out) -> out.getDeleteConfigBuilder()
+                            .setKey(toMessage(delete.key()))
+                            .setStamp(toMessage(delete.stamp())))
+                    .read(ConfigStorage::readDeletion),
+            command(DeleteConfigIf.class, CommandCase.DELETE_CONFIG, FeatureLevel.CONDITIONAL_REMOVAL)
+                    .written((delete, out) -> out.getDeleteConfigBuilder()
+                            .setKey(toMessage(delete.key()))
+                            .setStamp(toMessage(delete.stamp()))
+                            .setExpectedMd5(delete.expectedMd5()))
+                    .read(ConfigStorage::readDeletion),
+            command(RollBackConfig.class, CommandCase.ROLL_BACK_CONFIG, FeatureLevel.HISTORY)
+                    .written((back, out) -> {
+                        var message = out.getRollBackConfigBuilder()
+                                .setKey(toMessage(back.key()))
+                                .setVersionId(back.versionId())
+                                .setStamp(toMessage(back.stamp()));
+                        if (back.expectedMd5() != null) {
+                            message.setExpectedMd5(back.expectedMd5());
+                        }
+                    })
+                    .read(in -> {
+                        var back = in.getRollBackConfig();
+                        return new RollBackConfig(
+                                fromMessage(back.getKey()),
+                                back.getVersionId(),
+                                back.hasExpectedMd5() ? back.getExpectedMd5() : null,
+                                fromMessage(back.getStamp()));
+                    }),
+            command(RewindNamespace.class, CommandCase.REWIND_NAMESPACE, FeatureLevel.HISTORY)
+                    .written((rewind, out) -> out.getRewindNamespaceBuilder()
+                            .setNamespace(rewind.namespace())
+                            .setToMillis(rewind.toMillis())
+                            .setToken(rewind.token())
+                            .setStamp(toMessage(rewind.stamp())))
+                    .read(in -> {
+                        var rewind = in.getRewindNamespace();
+                        return new RewindNamespace(
+                                rewind.getNamespace(),
+                                rewind.getToMillis(),
+                                rewind.getToken(),
+                                fromMessage(rewind.getStamp()));
+                    }),
+            command(TrimHistory.class, CommandCase.TRIM_HISTORY, FeatureLevel.HISTORY)
+                    .written((trim, out) -> out.getTrimHistoryBuilder()
+                            .setBeforeMillis(trim.beforeMillis())
+                            .setBytesMax(trim.bytesMax())
+                            .setRules(toMessage(trim.rules())))
+                    .read(in -> {
+                        var trim = in.getTrimHistory();
+                        return new TrimHistory(trim.getBeforeMillis(), trim.getBytesMax(), rules(trim.getRules()));
+                    }),
+            command(PurgeHistory.class, CommandCase.PURGE_HISTORY, FeatureLevel.MESSAGES_AND_PURGES)
+                    .written((purge, out) -> out.getPurgeHistoryBuilder()
+                            .setKey(toMessage(purge.key()))
+                            .setWriteId(purge.writeId()))
+                    .read(in -> new PurgeHistory(
+                            fromMessage(in.getPurgeHistory().getKey()),
+                            in.getPurgeHistory().getWriteId())),
+            command(RestoreVersion.class, CommandCase.RESTORE_VERSION, FeatureLevel.HISTORY)
+                    .written((restore, out) -> out.setRestoreVersion(toMessage(restore.version())))
+                    .read(in -> new RestoreVersion(fromMessage(in.getRestoreVersion()))),
+            command(PublishGray.class, CommandCase.PUBLISH_GRAY, FeatureLevel.GRAY_RELEASES)
+                    .written((publish, out) -> {
+                        var message = out.getPublishGrayBuilder()
+                                .setKey(toMessage(publish.key()))
+                                .setName(publish.name())
+                                .setStamp(toMessage(publish.stamp()));
+                        if (publish.rule() != null) {
+                            message.setRule(toMessage(publish.rule()));
+                        }
+                        if (publish.edit() != null) {
+                            message.setEdit(toMessage(publish.edit()));
+                        }
+                        if (publish.replaces() != null) {
+                            message.setReplaces(publish.replaces());
+                        }
+                    })
+                    .read(in -> {
+                        var publish = in.getPublishGray();
+                        return new PublishGray(
+                                fromMessage(publish.getKey()),
+                                publish.getName(),
+                                publish.hasRule() ? fromMessage(publish.getRule()) : null,
+                                publish.hasEdit() ? fromMessage(publish.getEdit()) : null,
+                                publish.hasReplaces() ? publish.getReplaces() : null,
+                                fromMessage(publish.getStamp()));
+                    }),
+            command(StopGray.class, CommandCase.STOP_GRAY, FeatureLevel.GRAY_RELEASES)
+                    .written((stop, out) -> {
+                        var message = out.getStopGrayBuilder()
+                                .setKey(toMessage(stop.key()))
+                                .setName(stop.name())
+                                .setStamp(toMessage(stop.stamp()));
+                        if (stop.grayMd5() != null) {
+                            message.setGrayMd5(stop.grayMd5());
+                        }
+                    })
+                    .read(in -> {
+                        var stop = in.getStopGray();
+                        return new StopGray(
+                                fromMessage(stop.getKey()),
+                                stop.getName(),
+                                stop.hasGrayMd5() ? stop.getGrayMd5() : null,
+                                fromMessage(stop.getStamp()));
+                    }),
+            command(PromoteGray.class, CommandCase.PROMOTE_GRAY, FeatureLevel.GRAY_RELEASES)
+                    .written((promote, out) -> {
+                        var message = out.getPromoteGrayBuilder()
+                                .setKey(toMessage(promote.key()))
+                                .setName(promote.name())
+                                .setGrayMd5(promote.grayMd5())
+                                .setStamp(toMessage(promote.stamp()));
+                        if (promote.plainMd5() != null) {
+                            message.setPlainMd5(promote.plainMd5());
+                        }
+                    })
+                    .read(in -> {
+                        var promote = in.getPromoteGray();
+                        return new PromoteGray(
+                                fromMessage(promote.getKey()),
+                                promote.getName(),
+                                promote.getGrayMd5(),
+                                promote.hasPlainMd5() ? promote.getPlainMd5() : null,
+                                fromMessage(promote.getStamp()));
+                    }),
+            command(RestoreGray.class, CommandCase.RESTORE_GRAY, FeatureLevel.GRAY_RELEASES)
+                    .written((restore, out) -> out.setRestoreGray(toMessage(restore.key(), restore.release())))
+                    .read(in -> new RestoreGray(
+                            fromMessage(in.getRestoreGray().getKey()), fromMessage(in.getRestoreGray()))));
+
+    /** The index is the stored number: only append. */
+    private static final List<ConfigVersion.Change> CHANGES =
+            List.of(ConfigVersion.Change.CREATED, ConfigVersion.Change.UPDATED, ConfigVersion.Change.DELETED);
+
+    private static final List<GrayRule.Kind> GRAY_KINDS =
+            List.of(GrayRule.Kind.ADDRESSES, GrayRule.Kind.LABELS, GrayRule.Kind.PERCENT);
+    private static final List<HistoryRules> RULES = List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5);
+
+    private ConfigStorage() {}
+
+    private static Stream<StoredRecord<?, ?>> grayRecords(ConfigKey key, GrayReleases releases) {
+        Stream<StoredRecord<?, ?>> running = releases.all().stream().map(each -> GRAY_RELEASES.record(key, each));
+        return releases.changedMillis() == releases.portable().changedMillis()
+                ? running
+                : Stream.concat(running, Stream.of(GRAY_ENDS.record(key, releases.changedMillis())));
+    }
+
+    /** Both commands share one field of the log entry. */
+    private static PersistentCommand readDeletion(PersistentProto.Entry in) {
+        var delete = in.getDeleteConfig();
+        ConfigKey key = fromMessage(delete.getKey());
+        WriteContext stamp = fromMessage(delete.getStamp());
+        return delete.hasExpectedMd5()
+                ? new DeleteConfigIf(key, delete.getExpectedMd5(), stamp)
+                : new DeleteConfig(key, stamp);
+    }
+
+    private static PersistentProto.ConfigKey toMessage(ConfigKey key) {
+        return PersistentProto.ConfigKey.newBuilder()
+                .setNamespace(key.namespace())
+                .setGroup(key.group())
+                .setDataId(key.dataId())
+                .build();
+    }
+
+    private static ConfigKey fromMessage(PersistentProto.ConfigKey key) {
+        return new ConfigKey(key.getNamespace(), key.getGroup(), key.getDataId());
+    }
+
+    private static PersistentProto.ConfigEntry toMessage(ConfigEntry entry) {
+        var out = PersistentProto.ConfigEntry.newBuilder()
+                .setText(entry.text())
+                .setMd5(entry.md5())
+                .setType(entry.type())
+                .setEncryptedDataKey(entry.encryptedDataKey())
+                .setApplication(entry.application())
+                .setCreatedMillis(entry.createdMillis())
+                .setChangedMillis(entry.changedMillis())
+                .setWriteId(entry.writeId())
+                .setDescription(entry.description())
+                .addAllTags(entry.tags());
+        if (entry.id() != ConfigEntry.idOf(entry.writeId())) {
+            out.setId(entry.id());
+        }
+        return out.build();
+    }
+
+    private static ConfigEntry fromMessage(PersistentProto.ConfigEntry entry) {
+        return new ConfigEntry(
+                entry.getText(),
+                entry.getMd5(),
+                entry.getType(),
+                entry.getEncryptedDataKey(),
+                entry.getApplication(),
+                entry.getCreatedMillis(),
+                entry.getChangedMillis(),
+                entry.getWriteId(),
+                entry.getDescription(),
+                entry.getTagsList(),
+                entry.hasId() ? entry.getId() : ConfigEntry.idOf(entry.getWriteId()));
+    }
+
+    private static PersistentProto.ConfigEdit toMessage(ConfigEdit edit) {
+        var out = PersistentProto.ConfigEdit.newBuilder()
+                .setText(edit.text())
+                .setMd5(edit.md5())
+                .setEncryptedDataKey(edit.encryptedDataKey())
+                .setDefaultApplication(edit.defaultApplication());
+        if (edit.type() != null) {
+            out.setType(edit.type());
+        }
+        if (edit.application() != null) {
+            out.setApplication(edit.application());
+        }
+        if (edit.description() != null) {
+            out.setDescription(edit.description());
+        }
+        if (edit.tags() != null) {
+            out.setTags(PersistentProto.Tags.newBuilder().addAllTags(edit.tags()));
+        }
+        return out.build();
+    }
+
+    private static ConfigEdit fromMessage(PersistentProto.ConfigEdit edit) {
+        return new ConfigEdit(
+                edit.getText(),
+                edit.getMd5(),
+                edit.hasType() ? edit.getType() : null,
+                edit.getEncryptedDataKey(),
+                edit.hasApplication() ? edit.getApplication() : null,
+                edit.getDefaultApplication(),
+                edit.hasDescription() ? edit.getDescription() : null,
+                edit.hasTags() ? List.copyOf(edit.getTags().getTagsList()) : null);
+    }
+
+    private static PersistentProto.Stamp toMessage(WriteContext stamp) {
+        return PersistentProto.Stamp.newBuilder()
+                .setUser(stamp.user())
+                .setAddress(stamp.address())
+                .setAtMillis(stamp.atMillis())
+                .setWriteId(stamp.writeId())
+                .setVersionsMax(stamp.versionsMax())
+                .setBytesMax(stamp.bytesMax())
+                .setRules(toMessage(stamp.rules()))
+                .setMessage(stamp.message())
+                .build();
+    }
+
+    private static WriteContext fromMessage(PersistentProto.Stamp stamp) {
+        return new WriteContext(
+                stamp.getUser(),
+                stamp.getAddress(),
+                stamp.getAtMillis(),
+                stamp.getWriteId(),
+                stamp.getVersionsMax(),
+                stamp.getBytesMax(),
+                rules(stamp.getRules()),
+                stamp.getMessage());
+    }
+
+    private static int toMessage(HistoryRules rules) {
+        return RULES.indexOf(rules);
+    }
+
+    private static HistoryRules rules(int number) {
+        return Messages.constant("rules of the history", RULES, number);
+    }
+
+    private static PersistentProto.ConfigVersion toMessage(ConfigVersion version) {
+        var out = PersistentProto.ConfigVersion.newBuilder()
+                .setId(version.id())
+                .setKey(toMessage(version.key()))
+                .setChange(CHANGES.indexOf(version.change()))
+                .setEntry(toMessage(version.entry()))
+                .setUser(version.user())
+                .setAddress(version.address())
+                .setAtMillis(version.atMillis())
+                .setMessage(version.message());
+        if (version.gray() != null) {
+            out.setGray(toMessage(version.gray()));
+        }
+        return out.build();
+    }
+
+    private static ConfigVersion fromMessage(PersistentProto.ConfigVersion version) {
+        return new ConfigVersion(
+                version.getId(),
+                fromMessage(version.getKey()),
+                Messages.constant("kind of change", CHANGES, version.getChange()),
+                fromMessage(version.getEntry()),
+                version.getUser(),
+                version.getAddress(),
+                version.getAtMillis(),
+                version.getMessage(),
+                version.hasGray() ? fromMessage(version.getGray()) : null);
+    }
+
+    private static PersistentProto.GrayRule toMessage(GrayRule rule) {
+        return PersistentProto.GrayRule.newBuilder()
+                .setName(rule.name())
+                .setKind(GRAY_KINDS.indexOf(rule.kind()))
+                .setExpression(rule.expression())
+                .build();
+    }
+
+    private static GrayRule fromMessage(PersistentProto.GrayRule rule) {
+        GrayRule.Kind kind = Messages.constant("kind of gray rule", GRAY_KINDS, rule.getKind());
+        try {
+            return new GrayRule(rule.getName(), kind, rule.getExpression());
+        } catch (IllegalArgumentException e) {
+            throw new DecodeException("gray rule: " + e.getMessage());
+        }
+    }
+
+    private static PersistentProto.GrayRelease toMessage(ConfigKey key, GrayRelease release) {
+        return PersistentProto.GrayRelease.newBuilder()
+                .setKey(toMessage(key))
+                .setRule(toMessage(release.rule()))
+                .setEntry(toMessage(release.entry()))
+                .build();
+    }
+
+    private static GrayRelease fromMessage(PersistentProto.GrayRelease release) {
+        return new GrayRelease(fromMessage(release.getRule()), fromMessage(release.getEntry()));
+    }
+
+    private static PersistentProto.HistoryMarks toMessage(HistoryMarks marks) {
+        var out = PersistentProto.HistoryMarks.newBuilder()
+                .setLastId(marks.lastId())
+                .setSinceMillis(marks.sinceMillis());
+        marks.forgotten()
+                .forEach((namespace, at) -> out.addForgotten(PersistentProto.ForgottenDeletion.newBuilder()
+                        .setNamespace(namespace)
+                        .setAtMillis(at)));
+        return out.build();
+    }
+
+    private static HistoryMarks fromMessage(PersistentProto.HistoryMarks marks) {
+        TreePMap<String, Long> forgotten = TreePMap.empty();
+        for (PersistentProto.ForgottenDeletion each : marks.getForgottenList()) {
+            forgotten = forgotten.plus(each.getNamespace(), each.getAtMillis());
+        }
+        return new HistoryMarks(marks.getLastId(), marks.getSinceMillis(), forgotten);
+    }
+}
