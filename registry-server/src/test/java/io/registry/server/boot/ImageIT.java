@@ -28,7 +28,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image in a network of its own, on a read-only root and without capabilities. Needs no container engine. */
+/**
+ * The image in a network of its own, on a read-only root and without capabilities. Needs no container engine.
+ *
+ * <p>{@code -Dtests.image.store=DIRECTORY} keeps the layers outside {@code target}, and {@code -Dtests.image.reuse}
+ * takes the last image unchanged.
+ */
 @Tag("long")
 class ImageIT {
 

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Unmodified clients of three generations and this project's own SDK, each in a process of its own and given three
  * addresses, live through what happens to the nodes: what they registered is there, and they know what is there.
+ *
+ * <p>{@code -Dtests.fault.client-minutes} sets the length of the long run, and {@code -Dtests.fault.seed} its seed.
  */
 @Tag("long")
 class ClientsUnderFaultIT {

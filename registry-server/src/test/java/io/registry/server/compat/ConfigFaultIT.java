@@ -30,6 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Three members under random kills and cuts, with 50 writes a second and a real listener on each. Half of the writes
  * create an entry; the others append their number to one of a few lists by compare-and-set.
+ *
+ * <p>{@code -Dtests.config.minutes} sets the length of the long run, and {@code -Dtests.config.seed} its seed.
  */
 @Tag("long")
 class ConfigFaultIT {

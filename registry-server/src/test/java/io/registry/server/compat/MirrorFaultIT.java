@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Three members mirror {@link Nacos}, with 500 services and nacos-client on both sides. Holes, ghosts, writes at rest and
  * failed calls fail the test; times that depend on the machine are printed.
+ *
+ * <p>{@code -Dtests.mirror.minutes} sets the length of the long run, and {@code -Dtests.fault.seed} its seed.
  */
 @Tag("long")
 @SuppressWarnings("NullAway.Init")

@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Unmodified clients with a user name and a password, at a server that wants them. */
+/**
+ * Unmodified clients with a user name and a password, at a server that wants them.
+ *
+ * <p>{@code -Dtests.token.minutes} sets the length of the long run.
+ */
 class SecuredClientsIT {
 
     private static final String GROUP = "shop";

@@ -37,6 +37,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * Two clusters in network namespaces, set up as in {@code docs/two-sites.md}, with nacos-client on both. A call asks for the
  * instances as a load balancer does. It fails if it gets none, one of the other site, or one that has stopped.
+ *
+ * <p>{@code -Dtests.sites.cut-seconds} sets how long the link is cut.
  */
 @Tag("long")
 @SuppressWarnings("NullAway.Init")

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
  * earlier cluster, revert disks to snapshots, and send texts of a megabyte.
  * A failure prints the history that no order explains. To cover another
  * kind of persistent data, add a constant to {@code Stored}.
+ *
+ * <p>{@code -Dtests.persistent.minutes} sets the length of the long run, and {@code -Dtests.persistent.seed} its seed.
  */
 class PersistentFaultIT {
 

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Three members of a release are upgraded one after another, all downgraded, upgraded again and finalized, under
  * {@link Writers} and {@link WatchedLists}. At each stage, all members take writes of every kind that the release knows.
  * Nothing acknowledged is lost, no list is short, and the level stays until the end, although a member is emptied.
+ *
+ * <p>{@code -Dtests.upgrade.from} names the commit of the release, which is built into {@code target/foreign}.
  */
 @Tag("long")
 class RollingUpgradeIT {

@@ -18,7 +18,11 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Members of a cluster that are killed amid writes, one of them or all: what was acknowledged is on each of them after. */
+/**
+ * Members of a cluster that are killed amid writes, one of them or all: what was acknowledged is on each of them after.
+ *
+ * <p>{@code -Dtests.kill.minutes} sets the length of the long run.
+ */
 class KilledMembersIT {
 
     private static final int WRITERS = 6;

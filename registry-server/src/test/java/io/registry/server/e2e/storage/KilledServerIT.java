@@ -16,7 +16,11 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A server that is killed in the middle of writes has, when it is back, all that it had acknowledged. */
+/**
+ * A server that is killed in the middle of writes has, when it is back, all that it had acknowledged.
+ *
+ * <p>{@code -Dtests.kill.minutes} sets the length of the long run.
+ */
 class KilledServerIT {
 
     private static final int WRITERS = 6;
