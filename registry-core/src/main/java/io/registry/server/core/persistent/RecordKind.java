@@ -106,7 +106,10 @@ public final class RecordKind<K, V> {
         return this;
     }
 
-    /** Each command must be idempotent and fit into a log entry. Readers of a backup skip a record that has none. */
+    /**
+     * Each command must be idempotent and fit into a log entry. Readers of a backup skip a record that has none. To keep it
+     * out of the file as well, remove it in {@link PersistentState#portable}.
+     */
     RecordKind<K, V> restoredBy(BiFunction<K, V, Stream<PersistentCommand>> commands) {
         this.commands = commands;
         return this;
