@@ -38,7 +38,7 @@
  * @typedef {{username: string, source: string, administrator: boolean, roles: string[], groupRoles: string[]}} Account
  * @typedef {{role: string, resource: string, action: string}} Permission
  * @typedef {{id: string, username: string, name: string, readOnly: boolean, expiresAtMillis: number,
- *   lastUsedMillis: number, expired: boolean}} ApiToken
+ *   lastUsedMillis: number, expired: boolean, creator?: string}} ApiToken
  */
 
 /**

@@ -253,7 +253,7 @@ const texts = {
   'action.register': 'Only register',
   'action.operate': 'Only change (operate)',
   removeExternalEffect:
-    'Its logins, API tokens and roles given by hand end. It can log in again until you disable it at its source.',
+    'Its logins, JWTs, API tokens and roles given by hand end. It can log in again until you disable it at its source.',
   deleteRoleEffect: 'All its users lose the role, and its permissions are deleted. This cannot be undone.',
   nowVisibleLead: 'The cluster, and the services and entries that you may read.',
   addressVisibleLead: 'Only the services that you may read. The host may run others.',
@@ -289,6 +289,7 @@ const texts = {
   tokenName: 'Name',
   onlyReading: 'Only reading',
   rightsOfUser: 'Same as its user',
+  tokenCreator: 'Created by',
   lastUse: 'Last use',
   neverUsed: 'Not yet',
   tokenExpired: 'Expired',

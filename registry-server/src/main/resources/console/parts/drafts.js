@@ -83,4 +83,6 @@ export function rebase(draft, theirs) {
 
 // Edits from before a login belong to the user who logs in.
 addEventListener('session', () => drafts.forEach(draft => (draft.owner ??= session.user?.username)));
-addEventListener('beforeunload', event => [...drafts].some(isEdited) && event.preventDefault());
+// The login screen asks with `beforesignin` whether it may leave the page.
+for (const leaving of ['beforeunload', 'beforesignin'])
+  addEventListener(leaving, event => [...drafts].some(isEdited) && event.preventDefault());

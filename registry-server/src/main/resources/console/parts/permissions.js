@@ -134,6 +134,11 @@ export function removal(path, params, effect, reversible = false) {
       effect: () => effect,
       calls: () => ({method: 'DELETE', path, params}),
       undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
+      // The deletion of a user goes on to say what is left of them.
+      done: ({data}) => {
+        const left = /^delete user ok! (.+)/.exec(data)?.[1];
+        if (left) announce(html`<span>${t('done', t('remove'), params.username)} ${left}</span>`, false);
+      },
     }),
   );
 }

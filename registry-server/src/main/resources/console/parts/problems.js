@@ -68,6 +68,7 @@ function target({kind, subject, values = {}}) {
   if (kind === 'gray-release')
     return link('entry', {namespaceId: values.namespaceId, groupName: values.groupName, dataId: values.dataId});
   if (kind === 'dns-clash') return link('services', {namespaceId: ''});
+  if (kind === 'login-source') return link('access', {tab: 'sources'});
   if (kind === 'refused') return link('access');
   return serviceName ? link('service', {namespaceId, groupName, serviceName}) : link('cluster');
 }

@@ -25,6 +25,7 @@ export function tokens(username) {
             {title: t('tokenName'), cell: row => row.name},
             !username && {title: t('user'), cell: row => textLink(row.username, link('access', {user: row.username}))},
             {title: t('allows'), cell: row => t(row.readOnly ? 'onlyReading' : 'rightsOfUser')},
+            {title: t('tokenCreator'), cell: row => row.creator ?? '–'},
             {title: t('lastUse'), cell: row => (row.lastUsedMillis ? ago(row.lastUsedMillis) : t('neverUsed'))},
             {title: t('expires'), cell: expiry},
             {title: t('actions'), kind: 'actions', cell: row => button(t('revokeToken'), () => revoke(row))},

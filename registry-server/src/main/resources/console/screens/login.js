@@ -3,7 +3,7 @@ import {send} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {here, redraw, route} from '../route.js';
-import {startSession} from '../session.js';
+import {session, startSession} from '../session.js';
 import {t} from '../text.js';
 import {button, heading, loaded} from '../ui.js';
 
@@ -44,7 +44,10 @@ function explain({status, message}) {
 /** @param {string} url */
 function leaveFor(url) {
   sessionStorage.setItem(RETURN, here({login: true}));
-  location.assign(url);
+  if (dispatchEvent(new Event('beforesignin', {cancelable: true}))) return location.assign(url);
+  // Unsaved edits live only in this page. Another tab signs in, passes the login on, and is closed.
+  const other = open(url);
+  addEventListener('session', () => session.user && other?.close(), {once: true});
 }
 
 async function collect() {

@@ -27,6 +27,7 @@ export default {
   'problem.dns-clash': 'DNS names clash',
   'problem.gray-release': 'Old gray release',
   'problem.switched-off': 'Function switched off',
+  'problem.login-source': 'Company login',
   'problem.refused': 'Denied calls',
   'problem.own-mistakes': 'Internal errors',
   'problem.not-recorded': 'Gaps in the audit log',
@@ -165,6 +166,13 @@ export default {
   'advice.pushes-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
   'text.checks-off': 'An operator has switched off health checks: dead instances stay healthy.',
   'advice.checks-off': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.login-source-down': 'The login source {subject} is unavailable, so nobody can log in through it: {cause}',
+  'advice.login-source-down':
+    'Repair it before registry.access.outage-grace ends, and do not restart the applications that use it.',
+  'text.ambiguous-group': 'The name {subject} gives no role, because several groups have it: {groups}',
+  'advice.ambiguous-group': 'Put the DN of one of them into registry.access.group-roles, in double quotes.',
+  'text.distribution-list': '{subject} gives no role, because it is a distribution list.',
+  'advice.distribution-list': 'Put the DN of a security group into registry.access.group-roles, in double quotes.',
   'text.denied': '{count} from {subject}. The last: {action} ({cause}).',
   'advice.denied':
     "As an administrator, find the user under Access. Then correct the application's credentials, or grant the missing permission.",

@@ -3,6 +3,7 @@ package io.registry.server.core;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class LateLog implements FakeLog {
     private final PersistentStore store;
     private final List<Proposed> waiting = new ArrayList<>();
     private Manner manner = Manner.AT_ONCE;
+    private int level = FeatureLevel.SUPPORTED;
 
     private record Proposed(PersistentCommand command, CompletableFuture<CommandResult> answer) {}
 
@@ -37,6 +39,15 @@ public final class LateLog implements FakeLog {
     /** Sets the outcome of all further proposals. */
     public void become(Manner next) {
         manner = next;
+    }
+
+    public void level(int committed) {
+        level = committed;
+    }
+
+    @Override
+    public int featureLevel() {
+        return level;
     }
 
     /** Returns the commands that are not committed yet, in the order of the proposals. */

@@ -3,10 +3,12 @@ package io.registry.server.auth;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -30,10 +32,14 @@ public final class AccessPolicy {
     private static final String NEEDS_LOGIN =
             NOT_ALLOWED + " An API token cannot create credentials or change accounts (expected: the login of a user)";
 
+    private static final String UNCONFIRMED = NOT_ALLOWED
+            + " An API token has ROLE_ADMIN from a group only while the last login of its user lasts (expected: a new login)";
+
     private static final int CACHED_MAX = 16_384;
 
     private final PersistentStore store;
     private final Authenticator authenticator;
+    private final SourceRules sources;
     private final AccessConfig config;
     private final DenialReport report;
     private final Consumer<? super RegistryEvent> audit;
@@ -43,7 +49,10 @@ public final class AccessPolicy {
     /** Replaced as a whole when the accounts change. */
     private volatile RightsCache rightsCache = new RightsCache(Accounts.NONE, new VerifiedCache<>(CACHED_MAX));
 
-    private record RightsCache(Accounts accounts, VerifiedCache<Principal, Rights> byCaller) {}
+    private record RightsCache(Accounts accounts, VerifiedCache<Standing, Rights> byCaller) {}
+
+    /** A caller, and whether it is an API token whose user {@link SourceRules#needsConfirmation}. */
+    public record Standing(Principal caller, boolean unconfirmed) {}
 
     /**
      * The caller of a call, and whether the call is allowed.
@@ -57,6 +66,17 @@ public final class AccessPolicy {
         }
     }
 
+    /** Creates a policy that knows no login source. */
+    public AccessPolicy(
+            PersistentStore store,
+            Authenticator authenticator,
+            AccessConfig config,
+            DenialReport report,
+            LongSupplier wallMillis,
+            Consumer<? super RegistryEvent> audit) {
+        this(store, authenticator, new SourceRules() {}, config, report, wallMillis, audit);
+    }
+
     /**
      * Creates the policy.
      *
@@ -65,12 +85,14 @@ public final class AccessPolicy {
     public AccessPolicy(
             PersistentStore store,
             Authenticator authenticator,
+            SourceRules sources,
             AccessConfig config,
             DenialReport report,
             LongSupplier wallMillis,
             Consumer<? super RegistryEvent> audit) {
         this.store = store;
         this.authenticator = authenticator;
+        this.sources = sources;
         this.config = config;
         this.report = report;
         this.wallMillis = wallMillis;
@@ -95,15 +117,16 @@ public final class AccessPolicy {
 
     /** Like {@link #decide}, for something that a user was granted earlier and still holds. Ignores the credentials. */
     public Decision decideAgain(Attempt attempt, Principal user, Rule rule, Resource resource) {
-        return decide(
-                attempt, rule, new Authenticator.Identity(user, hasEnded(user) ? ApiTokens.ENDED : null), resource);
+        String ended = user.token() == null ? ExternalLogins.REVOKED : ApiTokens.ENDED;
+        return decide(attempt, rule, new Authenticator.Identity(user, hasEnded(user) ? ended : null), resource);
     }
 
-    /** Returns whether a caller was admitted with an API token that has since expired or been revoked. */
+    /** Returns whether a caller was admitted with an API token that has since expired or been revoked, or a revoked JWT. */
     public boolean hasEnded(Principal caller) {
         Principal.Token used = caller.token();
         if (used == null) {
-            return false;
+            Principal.Proof proof = caller.proof();
+            return proof != null && proof.roles() != null && accounts().isJwtRevoked(proof.id(), proof.issuedMillis());
         }
         ApiToken token = accounts().tokens().get(used.id());
         return token == null || token.isExpired(wallMillis.getAsLong());
@@ -114,12 +137,16 @@ public final class AccessPolicy {
         return wallMillis.getAsLong();
     }
 
-    /** Returns the ids of the API tokens that have not ended. */
-    public Set<String> validTokenIds() {
+    public SourceRules sources() {
+        return sources;
+    }
+
+    /** Returns the API tokens that have not ended. One whose rights change with time is no longer equal then. */
+    public Set<Standing> validTokens() {
         long now = wallMillis.getAsLong();
         return accounts().tokens().values().stream()
                 .filter(token -> !token.isExpired(now))
-                .map(ApiToken::id)
+                .map(token -> standing(Principal.of(token)))
                 .collect(Collectors.toSet());
     }
 
@@ -130,7 +157,7 @@ public final class AccessPolicy {
         if (login == AccessConfig.Login.OPEN || (problem == null && allows(principal, rule, resource))) {
             return new Decision(principal, null);
         }
-        String why = problem == null ? NOT_ALLOWED : problem;
+        String why = Objects.requireNonNullElse(problem, standing(principal).unconfirmed() ? UNCONFIRMED : NOT_ALLOWED);
         if (login == AccessConfig.Login.REPORT) {
             report.add(principal, attempt.credentials().address(), rule, resource, why);
             return new Decision(principal, null);
@@ -188,8 +215,8 @@ public final class AccessPolicy {
         }
         try {
             // A token identifies the caller even if no login is required, but nothing is worth waiting for then.
-            return authenticator.identify(
-                    open ? Credentials.of(credentials.token(), credentials.address()) : credentials);
+            Credentials used = open ? Credentials.of(credentials.token(), credentials.address()) : credentials;
+            return authenticator.identify(used.forCall(attempt.origin().protocol(), rule));
         } catch (RegistryException e) {
             if (login != AccessConfig.Login.REQUIRED) {
                 // These modes also admit a call whose credentials cannot be checked right now.
@@ -302,6 +329,11 @@ public final class AccessPolicy {
         return store.state().accounts();
     }
 
+    private Standing standing(Principal caller) {
+        Account owner = caller.token() == null ? null : accounts().user(caller.name());
+        return new Standing(caller, owner != null && sources.needsConfirmation(owner));
+    }
+
     private Rights rights(Principal caller) {
         Accounts accounts = store.state().accounts();
         RightsCache now = rightsCache;
@@ -309,10 +341,15 @@ public final class AccessPolicy {
             now = new RightsCache(accounts, new VerifiedCache<>(CACHED_MAX));
             rightsCache = now;
         }
-        Rights rights = now.byCaller().get(caller);
+        Standing standing = standing(caller);
+        Rights rights = now.byCaller().get(standing);
         if (rights == null) {
-            rights = Rights.of(accounts, caller);
-            now.byCaller().put(caller, rights);
+            Account account = accounts.user(caller.name());
+            if (account != null && standing.unconfirmed()) {
+                account = account.withoutGroupRole(Account.ADMIN_ROLE);
+            }
+            rights = Rights.of(accounts, account == null ? null : sources.mapped(account), caller);
+            now.byCaller().put(standing, rights);
         }
         return rights;
     }

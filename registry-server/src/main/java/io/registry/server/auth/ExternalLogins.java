@@ -3,12 +3,18 @@ package io.registry.server.auth;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Authenticator.Identity;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.PersistentStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,8 +22,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns what the {@link LoginSource}s confirm into callers. A login stores the user with the roles of their groups. A
@@ -25,7 +40,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe. Sources are added before the ports open.
  */
-public final class ExternalLogins {
+public final class ExternalLogins implements SourceRules {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExternalLogins.class);
+
+    static final String REVOKED = "token invalid! The user of this JWT has been deleted since it was issued";
+
+    private static final Duration CONFIRM_MAX = Duration.ofSeconds(1);
 
     private static final Duration STORE_MAX = Duration.ofSeconds(10);
     private static final int CACHED_CHARS_MAX = 4 << 20;
@@ -37,13 +58,23 @@ public final class ExternalLogins {
     private record Verified(
             String token, LoginSource.Bearer bearer, WeakReference<Accounts> accounts, Identity identity) {}
 
+    /** The bearer of a JWT, with the name that it has here. */
+    record Subject(String id, String login, String name, Set<String> roles, long issuedMillis) {}
+
     private final PersistentStore store;
     private final ExternalUsers users;
     private final Supplier<CompletionStage<?>> catchUp;
     private final BooleanSupplier starting;
     private final GroupRoles groupRoles;
     private final Duration sessionLife;
-    private final List<LoginSource> sources = new CopyOnWriteArrayList<>();
+    private final Function<LoginSource, SourceWatch> newWatch;
+    private final LongSupplier wallMillis;
+    private final Consumer<? super RegistryEvent> audit;
+    private final List<SourceWatch> watches = new CopyOnWriteArrayList<>();
+
+    /** Who has lately sent a JWT to this member, by id. */
+    private final VerifiedCache<String, Subject> subjects = new VerifiedCache<>(8_192);
+
     private final VerifiedCache<String, Verified> verified =
             new VerifiedCache<>(CACHED_CHARS_MAX, each -> each.token().length());
 
@@ -57,13 +88,19 @@ public final class ExternalLogins {
             Supplier<CompletionStage<?>> catchUp,
             BooleanSupplier starting,
             GroupRoles groupRoles,
-            Duration sessionLife) {
+            Duration sessionLife,
+            Function<LoginSource, SourceWatch> newWatch,
+            LongSupplier wallMillis,
+            Consumer<? super RegistryEvent> audit) {
         this.store = store;
         this.users = users;
         this.catchUp = catchUp;
         this.starting = starting;
         this.groupRoles = groupRoles;
         this.sessionLife = sessionLife;
+        this.newWatch = newWatch;
+        this.wallMillis = wallMillis;
+        this.audit = audit;
     }
 
     /** Adds a source. At most one takes passwords, and one tokens. */
@@ -71,7 +108,7 @@ public final class ExternalLogins {
         if ((source.takesPasswords() && passwordSource != null) || (source.takesTokens() && tokenSource != null)) {
             throw new IllegalStateException("another source takes the credentials of " + source.name());
         }
-        sources.add(source);
+        watches.add(newWatch.apply(source));
         if (source.takesPasswords()) {
             passwordSource = source;
         }
@@ -81,7 +118,54 @@ public final class ExternalLogins {
     }
 
     public List<LoginSource.Status> statuses() {
-        return sources.stream().map(LoginSource::status).toList();
+        return watches.stream().map(watch -> watch.source().status()).toList();
+    }
+
+    public List<SourceWatch> watches() {
+        return List.copyOf(watches);
+    }
+
+    Stream<Subject> subjects() {
+        return subjects.values();
+    }
+
+    long nowMillis() {
+        return wallMillis.getAsLong();
+    }
+
+    @Override
+    public boolean isInGrace(Principal caller) {
+        Principal.Proof proof = caller.proof();
+        return proof != null && isInGrace(proof.source(), proof.roles() != null, proof.untilMillis());
+    }
+
+    /** A browser's sign-in has no grace. Nor has a JWT while the deletion of its user could not end it. */
+    private boolean isInGrace(String source, boolean jwt, long endMillis) {
+        return watches.stream()
+                .anyMatch(watch -> watch.source().name().equals(source)
+                        && (jwt ? users.isUpgradeFinalized() : watch.source().takesPasswords())
+                        && watch.covers(endMillis));
+    }
+
+    @Override
+    public Account mapped(Account account) {
+        Account.External external = account.external();
+        return external == null ? account : account.withGroupRoles(groupRoles.remaining(external));
+    }
+
+    @Override
+    public boolean needsConfirmation(Account account) {
+        Account.External external = account.external();
+        return external != null
+                && external.groupRoles().contains(Account.ADMIN_ROLE)
+                && nowMillis() - external.confirmedMillis() >= sessionLife.toMillis()
+                && users.isUpgradeFinalized();
+    }
+
+    @Override
+    public CompletionStage<?> whenKeysLoaded() {
+        LoginSource source = tokenSource;
+        return source == null ? SourceRules.super.whenKeysLoaded() : source.whenKeysLoaded();
     }
 
     public GroupRoles groupRoles() {
@@ -104,13 +188,21 @@ public final class ExternalLogins {
      *
      * @throws RegistryException {@code NOT_READY} if that cannot be stored now
      */
-    public Account signIn(LoginSource source, LoginSource.User user) {
+    public Account signIn(LoginSource source, LoginSource.User user, Origin origin) {
         Account before = store.state().accounts().external(source.name(), user.id());
+        List<String> roles = List.copyOf(groupRoles.of(user));
+        Account.External now = users.isUpgradeFinalized()
+                ? new Account.External(source.name(), user.id(), roles, groupRoles.mappedGroups(user), nowMillis())
+                : new Account.External(source.name(), user.id(), roles);
         try {
-            return users.signIn(source.name(), user.id(), user.login(), groupRoles.of(user))
-                    .thenCompose(account -> account.equals(before)
-                            ? CompletableFuture.completedFuture(account)
-                            : catchUp.get().thenApply(done -> account))
+            return users.signIn(now, user.login())
+                    .thenCompose(account -> {
+                        if (before != null && before.groupRoles().equals(roles)) {
+                            return confirm(account, now);
+                        }
+                        auditRoles(origin.as(account.name()), before == null ? null : before.groupRoles(), user);
+                        return catchUp.get().thenApply(done -> account);
+                    })
                     .toCompletableFuture()
                     .get(STORE_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
@@ -126,6 +218,32 @@ public final class ExternalLogins {
         }
     }
 
+    /** Stores changed groups, and an administrator's login ten times in its life. The login succeeds without that. */
+    private CompletionStage<Account> confirm(Account account, Account.External now) {
+        Account.External stored = Objects.requireNonNull(account.external());
+        boolean due = now.groupRoles().contains(Account.ADMIN_ROLE)
+                && now.confirmedMillis() - stored.confirmedMillis() >= sessionLife.toMillis() / 10;
+        CompletableFuture<Account> same = CompletableFuture.completedFuture(account);
+        if (!due && now.groups().equals(stored.groups())) {
+            return same;
+        }
+        return same.thenCompose(known -> users.confirm(known, now))
+                .thenCompose(result -> catchUp.get().thenApply(done -> account))
+                .orTimeout(CONFIRM_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    LOG.debug("login not stored in time, the next one will retry: user={}", account.name(), failure);
+                    return account;
+                });
+    }
+
+    private void auditRoles(Origin origin, @Nullable Collection<String> before, LoginSource.User user) {
+        String groups = user.groups().stream().sorted().collect(Collectors.joining("; ", "[", "]"));
+        String detail =
+                "roles=" + groupRoles.of(user) + (before == null ? "" : " before=" + before) + " groups=" + groups;
+        audit.accept(new RegistryEvent.Operated(
+                origin, "roles from groups", null, "", 0, UntrustedText.sanitize(detail, 2_000), false));
+    }
+
     private static RegistryException notStored(String cause) {
         return new RegistryException(ErrorCode.NOT_READY, "the user cannot be stored: " + cause);
     }
@@ -133,36 +251,55 @@ public final class ExternalLogins {
     /** Identifies the bearer of a token of this registry or of a source. The latter is verified once. */
     // Accounts are immutable, so comparing references detects a change.
     @SuppressWarnings("ReferenceEquality")
-    Identity check(String token, Tokens own, boolean mayBlock) {
+    Identity check(String token, Tokens own, Credentials call) {
+        Predicate<Principal> loginInGrace = caller -> call.ofClient() && isInGrace(caller);
         LoginSource source = tokenSource;
         if (source == null) {
-            return own.check(token);
+            return own.check(token, loginInGrace);
         }
+        LongPredicate inGrace = end -> call.ofClient() && isInGrace(source.name(), true, end);
         Verified before = verified.get(key(token));
         if (before != null
                 && before.token().equals(token)
-                && before.bearer().valid().getAsBoolean()) {
+                && (nowMillis() < before.bearer().endMillis()
+                        || inGrace.test(before.bearer().endMillis()))
+                && before.bearer().hasKey().getAsBoolean()) {
             return before.accounts().get() == store.state().accounts()
                     ? before.identity()
-                    : remember(source, token, before.bearer());
+                    : remember(source, token, before.bearer(), call);
         }
-        Identity identity = own.check(token);
+        Identity identity = own.check(token, loginInGrace);
         if (identity.problem() == null) {
             return identity;
         }
         try {
-            LoginSource.Bearer bearer = source.checkToken(token, mayBlock);
-            return bearer == null ? identity : remember(source, token, bearer);
+            LoginSource.Bearer bearer = source.checkToken(token, call.mayBlock(), inGrace);
+            return bearer == null ? identity : remember(source, token, bearer, call);
         } catch (LoginSource.RefusedException e) {
             return Identity.unknown("token invalid! " + e.getMessage());
         }
     }
 
-    private Identity remember(LoginSource source, String token, LoginSource.Bearer bearer) {
+    private Identity remember(LoginSource source, String token, LoginSource.Bearer bearer, Credentials call) {
         Accounts accounts = store.state().accounts();
         LoginSource.User user = bearer.user();
         String name = users.nameOf(source.name(), user.id(), user.login());
-        Identity identity = Identity.of(Principal.user(name).withRoles(groupRoles.of(user), bearer.endMillis()));
+        Set<String> roles = groupRoles.of(user);
+        Identity identity = Identity.unknown(REVOKED);
+        if (!accounts.isJwtRevoked(user.id(), bearer.issuedMillis())) {
+            identity = Identity.of(Principal.proven(
+                    name,
+                    new Principal.Proof(
+                            source.name(), user.id(), Set.copyOf(roles), bearer.issuedMillis(), bearer.endMillis())));
+            Subject before = subjects.get(user.id());
+            subjects.put(
+                    user.id(),
+                    new Subject(
+                            user.id(), UntrustedText.truncate(user.login(), 256), name, roles, bearer.issuedMillis()));
+            if (before == null || !before.roles().equals(roles)) {
+                auditRoles(call.origin().as(name), before == null ? null : before.roles(), user);
+            }
+        }
         verified.put(key(token), new Verified(token, bearer, new WeakReference<>(accounts), identity));
         return identity;
     }

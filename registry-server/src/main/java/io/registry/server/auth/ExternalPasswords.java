@@ -28,11 +28,11 @@ final class ExternalPasswords {
 
     private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
 
-    /** Has the account if the password is right, and else the reason. */
-    record Verdict(@Nullable Account account, String reason, long endNanos) {}
+    /** Has the account if the password is right, and else the reason. A login made with it would end at {@code loginEndMillis}. */
+    record Verdict(@Nullable Account account, String reason, long endNanos, long loginEndMillis) {}
 
     /** {@code digest} identifies name and password. */
-    record Request(String user, String password, String digest, String network) {
+    record Request(String user, String password, String digest, String network, Credentials call) {
         @Override
         public String toString() {
             return "Request[" + user + ", ***]";
@@ -45,7 +45,7 @@ final class ExternalPasswords {
     private final LongSupplier nanos;
     private final LoginLimits limits;
     private final VerifiedCache<String, Verdict> verdicts = new VerifiedCache<>(8_192);
-    private final VerifiedCache<String, Long> acceptedUntil = new VerifiedCache<>(8_192);
+    private final VerifiedCache<String, Verdict> lastAccepted = new VerifiedCache<>(8_192);
     private final SharedChecks<Verdict> checks =
             new SharedChecks<>(32, "too many logins are waiting for the directory, please try again later!");
 
@@ -73,9 +73,21 @@ final class ExternalPasswords {
             limits.check(caller);
         }
         boolean reusable = accepted == null || (!fresh && exists(accepted));
-        Verdict verdict = before != null && reusable && nanos.getAsLong() - before.endNanos() < 0
-                ? before
-                : checks.run(request.digest(), () -> ask(source, login, request, caller, accepted != null));
+        // A client that sends its password with each call fares no worse in an outage than one that has logged in.
+        Verdict standby = accepted != null && reusable && request.call().ofClient() ? before : null;
+        Verdict verdict;
+        try {
+            verdict = before != null
+                            && reusable
+                            && (nanos.getAsLong() - before.endNanos() < 0 || (standby != null && isInGrace(standby)))
+                    ? before
+                    : checks.run(request.digest(), () -> ask(source, login, request, caller, accepted != null));
+        } catch (RegistryException e) {
+            if (standby == null || !canStandBy(standby)) {
+                throw e;
+            }
+            verdict = standby;
+        }
         if (verdict.account() != null) {
             limits.succeeded(caller);
         } else if (before == null) {
@@ -84,13 +96,22 @@ final class ExternalPasswords {
         return verdict;
     }
 
+    private boolean isInGrace(Verdict verdict) {
+        Account account = verdict.account();
+        return account != null && external.isInGrace(Principal.of(account, verdict.loginEndMillis()));
+    }
+
+    private boolean canStandBy(Verdict verdict) {
+        return external.nowMillis() < verdict.loginEndMillis() || isInGrace(verdict);
+    }
+
     private boolean exists(Account account) {
         Account now = store.state().accounts().user(account.name());
         return now != null && now.passwordHash().equals(account.passwordHash());
     }
 
     /** A directory takes many spellings for one name; they must share its limits. */
-    private static String fold(String login) {
+    static String fold(String login) {
         return IGNORED_IN_NAMES
                 .matcher(Normalizer.normalize(login, Normalizer.Form.NFKD))
                 .replaceAll("")
@@ -103,18 +124,25 @@ final class ExternalPasswords {
         Charge comparison = wasRight ? Charge.NONE : limits.takeComparison(caller);
         Verdict verdict;
         try {
-            Account account = external.signIn(source, source.checkPassword(login, request.password()));
+            Account account = external.signIn(
+                    source,
+                    source.checkPassword(login, request.password()),
+                    request.call().origin());
             attempt.refund();
             comparison.refund();
-            verdict = new Verdict(account, "", nanos.getAsLong() + ACCEPTED_FOR.toNanos());
-            acceptedUntil.put(caller.name(), verdict.endNanos());
+            verdict = new Verdict(
+                    account,
+                    "",
+                    nanos.getAsLong() + ACCEPTED_FOR.toNanos(),
+                    external.nowMillis() + external.sessionLife().toMillis());
+            lastAccepted.put(caller.name(), verdict);
         } catch (LoginSource.RefusedException e) {
-            verdict = new Verdict(null, String.valueOf(e.getMessage()), nanos.getAsLong() + REFUSED_FOR.toNanos());
+            verdict = new Verdict(null, String.valueOf(e.getMessage()), nanos.getAsLong() + REFUSED_FOR.toNanos(), 0);
         } catch (RegistryException e) {
             comparison.refund();
             // An outage costs no attempt, unless it reveals that this is not the remembered password.
-            Long until = acceptedUntil.get(caller.name());
-            if (until == null || nanos.getAsLong() - until >= 0) {
+            Verdict last = lastAccepted.get(caller.name());
+            if (last == null || (nanos.getAsLong() - last.endNanos() >= 0 && !canStandBy(last))) {
                 attempt.refund();
             }
             throw e;

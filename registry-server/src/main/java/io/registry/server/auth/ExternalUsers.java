@@ -6,9 +6,9 @@ import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
-import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -41,17 +41,29 @@ public final class ExternalUsers {
         this.secrets = secrets;
     }
 
+    public boolean isUpgradeFinalized() {
+        return log.featureLevel() >= FeatureLevel.VERSION_1_1;
+    }
+
     /** Returns the account of somebody whom a source has authenticated. Writes only if it is new or its roles differ. */
-    public CompletionStage<Account> signIn(String source, String id, String login, Collection<String> groupRoles) {
+    public CompletionStage<Account> signIn(Account.External external, String login) {
+        String source = external.source();
+        String id = external.id();
         if (id.isEmpty() || id.length() > ID_MAX) {
             throw AccountOperator.invalid(
                     "id at " + source + ": " + id.length() + " characters (expected: 1.." + ID_MAX + ")");
         }
-        Account.External external = new Account.External(source, id, List.copyOf(groupRoles));
         Account known = accounts().external(source, id);
-        return known != null && external.equals(known.external())
+        return known != null && external.groupRoles().equals(known.groupRoles())
                 ? CompletableFuture.completedFuture(known)
                 : log.whenCurrent(() -> save(external, login, RETRIES_MAX));
+    }
+
+    /** Stores the groups and time of a login that has changed no role, unless the user has changed meanwhile. */
+    CompletionStage<CommandResult> confirm(Account account, Account.External external) {
+        return log.whenCurrent(() -> account.equals(accounts().user(account.name()))
+                ? put(account.name(), external)
+                : CompletableFuture.completedFuture(CommandResult.CONFLICT));
     }
 
     private CompletionStage<Account> save(Account.External external, String login, int retries) {

@@ -1,8 +1,12 @@
 package io.registry.server.auth;
 
 import io.registry.server.codec.UntrustedText;
+import java.io.IOException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +26,13 @@ public interface LoginSource {
      */
     record User(String id, String login, Set<String> groups) {}
 
-    /** A verified bearer token. {@code valid} is asked at every call, and turns false when the token or its key ends. */
-    record Bearer(User user, long endMillis, BooleanSupplier valid) {}
+    /**
+     * A verified bearer token.
+     *
+     * @param issuedMillis see {@link Principal.Proof}
+     * @param hasKey is asked at every call, and turns false when the keys change
+     */
+    record Bearer(User user, long issuedMillis, long endMillis, BooleanSupplier hasKey) {}
 
     /** {@code problem} says why the last request to the source failed; null if it did not. */
     record Status(String name, String address, @Nullable String problem) {}
@@ -42,6 +51,12 @@ public interface LoginSource {
 
     Status status();
 
+    /** Checks that the source answers, and returns a memo for {@link #recall} that holds no secret. Blocks. */
+    String probe() throws IOException;
+
+    /** Takes the last memo from before a restart, because the source does not answer. */
+    default void recall(String memo) {}
+
     default boolean takesPasswords() {
         return false;
     }
@@ -49,6 +64,11 @@ public interface LoginSource {
     /** Blocks for a bounded time. */
     default User checkPassword(String login, String password) throws RefusedException {
         throw new RefusedException(name() + " takes no passwords");
+    }
+
+    /** Returns the id of the user whose password a login under this name would check, if any. Blocks. */
+    default @Nullable String idOf(String login) {
+        return null;
     }
 
     default boolean takesTokens() {
@@ -59,8 +79,14 @@ public interface LoginSource {
      * Returns null for a token of another kind.
      *
      * @param mayBlock whether the caller can wait for the source's keys
+     * @param inGrace whether a token that has ended at that time is still accepted
      */
-    default @Nullable Bearer checkToken(String token, boolean mayBlock) throws RefusedException {
+    default @Nullable Bearer checkToken(String token, boolean mayBlock, LongPredicate inGrace) throws RefusedException {
         return null;
+    }
+
+    /** Completes when the load has ended that a caller of {@link #checkToken} could not wait for. */
+    default CompletionStage<?> whenKeysLoaded() {
+        return CompletableFuture.completedFuture(true);
     }
 }

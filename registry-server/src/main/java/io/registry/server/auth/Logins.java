@@ -92,7 +92,7 @@ public final class Logins implements Authenticator {
     public Identity identify(Credentials credentials) {
         String token = credentials.token();
         if (token != null) {
-            return external.check(token, tokens, credentials.mayBlock());
+            return external.check(token, tokens, credentials);
         }
         String user = credentials.user();
         String password = credentials.password();
@@ -103,7 +103,7 @@ public final class Logins implements Authenticator {
         if (byToken != null) {
             return byToken;
         }
-        Account account = account(user, password, credentials.address(), false);
+        Account account = account(user, password, credentials, false);
         return account == null ? Identity.unknown(WRONG_LOGIN) : Identity.of(Principal.user(account.name()));
     }
 
@@ -114,17 +114,19 @@ public final class Logins implements Authenticator {
      *     in progress, {@code NOT_READY} if the source cannot be asked
      */
     public @Nullable Account account(String user, String password, String address) {
-        return account(user, password, address, true);
+        return account(user, password, new Credentials(null, user, password, address), true);
     }
 
-    private @Nullable Account account(String user, String password, String address, boolean fresh) {
+    private @Nullable Account account(String user, String password, Credentials call, boolean fresh) {
+        String address = call.address();
         Caller caller = new Caller(CallerNetworks.of(address), truncate(user));
         String digest = HexFormat.of().formatHex(Digests.sha256(salt, user, password));
         LoginSource source = user.length() > NAME_MAX ? null : external.passwordSource();
         Account account = source == null || present(user) != null ? find(user, password, caller, digest) : null;
         String reason = "";
         if (account == null && source != null) {
-            ExternalPasswords.Request request = new ExternalPasswords.Request(user, password, digest, caller.network());
+            ExternalPasswords.Request request =
+                    new ExternalPasswords.Request(user, password, digest, caller.network(), call);
             ExternalPasswords.Verdict verdict = externalPasswords.check(source, request, fresh);
             account = verdict.account();
             reason = " " + source.name() + "=" + verdict.reason();

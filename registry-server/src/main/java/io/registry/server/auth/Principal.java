@@ -1,6 +1,7 @@
 package io.registry.server.auth;
 
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,19 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the user name or node id; empty if anonymous
  * @param token the API token that the user acts through, if any
- * @param roles those that the credential itself proves, in place of the stored roles from groups; otherwise null
- * @param provenUntilMillis when that credential expires; otherwise {@link #NO_END}
+ * @param proof for the login or JWT of an external user; otherwise null
  */
 public record Principal(
         Kind kind,
         String name,
         @Nullable Token token,
-        @Nullable Set<String> roles,
-        long provenUntilMillis) {
+        @Nullable Proof proof) {
 
     public static final long NO_END = Long.MAX_VALUE;
 
-    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", null, null, NO_END);
+    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", null, null);
 
     public enum Kind {
         ANONYMOUS,
@@ -34,22 +33,46 @@ public record Principal(
 
     public record Token(String id, String name, boolean readOnly) {}
 
+    /**
+     * What a {@link LoginSource} has confirmed.
+     *
+     * @param id of the user at the source
+     * @param roles those of a JWT, in place of the stored roles from groups; null for a login
+     * @param issuedMillis the earliest time at which a JWT may have been issued; 0 if unknown
+     */
+    public record Proof(String source, String id, @Nullable Set<String> roles, long issuedMillis, long untilMillis) {}
+
+    /** Returns a user who has logged in. The end of the login counts only for an external one. */
+    static Principal of(Account account, long untilMillis) {
+        Account.External external = account.external();
+        return external == null
+                ? user(account.name())
+                : proven(account.name(), new Proof(external.source(), external.id(), null, 0, untilMillis));
+    }
+
     public static Principal of(ApiToken token) {
-        return new Principal(
-                Kind.USER, token.user(), new Token(token.id(), token.name(), token.readOnly()), null, NO_END);
+        return new Principal(Kind.USER, token.user(), new Token(token.id(), token.name(), token.readOnly()), null);
     }
 
     public static Principal user(String name) {
-        return new Principal(Kind.USER, name, null, null, NO_END);
+        return new Principal(Kind.USER, name, null, null);
     }
 
     public static Principal node(String id) {
-        return new Principal(Kind.NODE, id, null, null, NO_END);
+        return new Principal(Kind.NODE, id, null, null);
     }
 
-    /** Returns an external user who has these roles until a time, and needs no stored account. */
-    public Principal withRoles(Set<String> proven, long untilMillis) {
-        return new Principal(kind, name, token, Set.copyOf(proven), untilMillis);
+    public static Principal proven(String name, Proof proof) {
+        return new Principal(Kind.USER, name, null, proof);
+    }
+
+    /** Returns the roles of a JWT, which needs no stored account; null for other callers. */
+    public @Nullable Set<String> roles() {
+        return proof == null ? null : proof.roles();
+    }
+
+    public long provenUntilMillis() {
+        return proof == null ? NO_END : proof.untilMillis();
     }
 
     public boolean isReadOnly() {

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** The permissions of all roles of one user. */
 record Rights(boolean administrator, List<PermissionPattern> permissions) {
 
-    static Rights of(Accounts accounts, Principal principal) {
-        Set<String> roles = roles(accounts.user(principal.name()), principal.roles());
+    /** {@code account} is the caller's, with only those roles from groups that count now. */
+    static Rights of(Accounts accounts, @Nullable Account account, Principal principal) {
+        Set<String> roles = roles(account, principal.roles());
         List<PermissionPattern> patterns = new ArrayList<>();
         for (Permission permission : accounts.permissions()) {
             if (roles.contains(permission.role())) {

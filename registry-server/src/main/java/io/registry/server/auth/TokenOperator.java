@@ -9,6 +9,7 @@ import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -64,7 +65,8 @@ public final class TokenOperator {
     }
 
     /** With an expiry of 0, the token lasts as long as it may. */
-    public CompletionStage<Created> create(String user, String name, boolean readOnly, long expiresAtMillis) {
+    public CompletionStage<Created> create(
+            String creator, String user, String name, boolean readOnly, long expiresAtMillis) {
         if (name.length() > ApiToken.NAME_MAX || !NAME.matcher(name).matches()) {
             throw AccountOperator.invalid("name: " + UntrustedText.truncate(name) + " (expected: at most "
                     + ApiToken.NAME_MAX + " letters, digits, blanks, dots, hyphens and underscores)");
@@ -81,7 +83,9 @@ public final class TokenOperator {
                     "API tokens of " + user, accounts.tokensOf(user).size(), TOKENS_PER_USER_MAX);
             long now = wallMillis.getAsLong();
             long end = owner.external() == null ? expiresAtMillis : externalExpiry(expiresAtMillis, now);
-            ApiToken token = new ApiToken(ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0);
+            String storedCreator = log.featureLevel() >= FeatureLevel.VERSION_1_1 ? creator : "";
+            ApiToken token = new ApiToken(
+                    ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0, storedCreator);
             return log.propose(new AccountCommand.CreateToken(token)).thenApply(result -> switch (result) {
                 case DONE -> new Created(token, text);
                 case ABSENT -> throw AccountOperator.unknown(user);

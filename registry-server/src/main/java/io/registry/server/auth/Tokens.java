@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -138,6 +139,11 @@ public final class Tokens {
 
     /** Verifies a login token or an API token. */
     public Identity check(String token) {
+        return check(token, caller -> false);
+    }
+
+    /** Also accepts the expired login of a caller who is in the grace of an outage. */
+    Identity check(String token, Predicate<Principal> inGrace) {
         if (ApiTokens.hasPrefix(token)) {
             return apiTokens.use(apiTokens.find(token));
         }
@@ -146,7 +152,7 @@ public final class Tokens {
             Principal.Token source = before.identity().principal().token();
             return source == null ? before.identity() : apiTokens.use(apiTokens.stored(source.id()));
         }
-        return verify(token);
+        return verify(token, inGrace);
     }
 
     private boolean isStillValid(Verified before) {
@@ -158,7 +164,7 @@ public final class Tokens {
                 && before.key().equals(key(before.key().id(), now));
     }
 
-    private Identity verify(String token) {
+    private Identity verify(String token, Predicate<Principal> inGrace) {
         int first = token.indexOf('.');
         int second = token.indexOf('.', first + 1);
         if (token.length() > LENGTH_MAX || first < 0 || second < 0 || token.indexOf('.', second + 1) >= 0) {
@@ -185,15 +191,17 @@ public final class Tokens {
         if (!claims.matches()) {
             return Identity.unknown("token invalid!");
         }
-        return checkClaims(token, key, claims, now);
+        return checkClaims(token, key, claims, now, inGrace);
     }
 
-    private Identity checkClaims(String token, SigningKey key, Matcher claims, long now) {
+    private Identity checkClaims(String token, SigningKey key, Matcher claims, long now, Predicate<Principal> inGrace) {
         long end = Long.parseLong(claims.group(2)) * 1000;
-        if (now >= end) {
-            return Identity.unknown(EXPIRED);
-        }
         Account account = store.state().accounts().user(claims.group(1));
+        if (now >= end) {
+            Principal caller =
+                    account != null && version(account).equals(claims.group(3)) ? Principal.of(account, end) : null;
+            return caller != null && inGrace.test(caller) ? Identity.of(caller) : Identity.unknown(EXPIRED);
+        }
         if (account == null) {
             return Identity.unknown(Logins.UNKNOWN);
         }
@@ -201,7 +209,7 @@ public final class Tokens {
         if (source == null && !version(account).equals(claims.group(3))) {
             return Identity.unknown("token invalid!");
         }
-        Identity identity = source == null ? Identity.of(Principal.user(account.name())) : apiTokens.use(source);
+        Identity identity = source == null ? Identity.of(Principal.of(account, end)) : apiTokens.use(source);
         if (identity.problem() == null) {
             verified.put(token, new Verified(account, key, end, identity));
         }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading</b>: thread-safe. A race may drop an extra generation, which only causes cache misses.
  */
-final class VerifiedCache<K, V> {
+public final class VerifiedCache<K, V> {
 
     private final int generationMax;
     private final ToIntFunction<V> weight;
@@ -20,7 +21,7 @@ final class VerifiedCache<K, V> {
     private volatile Map<K, V> young = new ConcurrentHashMap<>();
     private volatile Map<K, V> old = Map.of();
 
-    VerifiedCache(int generationMax) {
+    public VerifiedCache(int generationMax) {
         this(generationMax, value -> 1);
     }
 
@@ -30,8 +31,7 @@ final class VerifiedCache<K, V> {
         this.weight = weight;
     }
 
-    @Nullable
-    V get(K key) {
+    public @Nullable V get(K key) {
         V value = young.get(key);
         if (value == null) {
             value = old.get(key);
@@ -42,7 +42,12 @@ final class VerifiedCache<K, V> {
         return value;
     }
 
-    void put(K key, V value) {
+    /** A key may have an earlier value among them too. */
+    Stream<V> values() {
+        return Stream.concat(young.values().stream(), old.values().stream());
+    }
+
+    public void put(K key, V value) {
         if (youngWeight.get() >= generationMax) {
             youngWeight.set(0);
             old = young;

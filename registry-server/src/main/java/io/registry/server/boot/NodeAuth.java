@@ -16,6 +16,7 @@ import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Passwords;
 import io.registry.server.auth.Secrets;
+import io.registry.server.auth.SourceWatch;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.command.Readiness;
@@ -28,6 +29,7 @@ import io.registry.server.http.CrossSiteCheck;
 import io.registry.server.settings.AccessSettings;
 import io.registry.server.settings.RegistryProperties;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** The parts of a node that authenticate and authorize callers. */
@@ -56,13 +58,24 @@ record NodeAuth(
         ExternalUsers externalUsers = new ExternalUsers(log, store, secrets);
         GroupRoles groupRoles = settings.sources().groupRoles();
         BooleanSupplier isStarting = () -> local.readiness().phase() == Readiness.Phase.STARTING;
+        AuditLog audit = diagnostics.audit();
+        Duration life = settings.sources().sessionLife();
         ExternalLogins external = new ExternalLogins(
                 store,
                 externalUsers,
                 new ClusterCatchUp(state.members(), log)::run,
                 isStarting,
                 groupRoles,
-                settings.sources().sessionLife());
+                life,
+                source -> new SourceWatch(
+                        source,
+                        life,
+                        settings.sources().outageGrace(),
+                        properties.dataDir(),
+                        externalUsers::isUpgradeFinalized,
+                        clock::wallMillis),
+                clock::wallMillis,
+                audit);
         Logins logins = new Logins(store, passwords, tokens, external, secrets, clock::nanos);
         DenialReport denials = new DenialReport(clock::wallMillis);
         Authenticator authenticator = credentials -> {
@@ -78,10 +91,10 @@ record NodeAuth(
             }
             return identity;
         };
-        AuditLog audit = diagnostics.audit();
         AccessPolicy policy = new AccessPolicy(
                 store,
                 authenticator,
+                external,
                 settings.config(),
                 denials,
                 clock::wallMillis,

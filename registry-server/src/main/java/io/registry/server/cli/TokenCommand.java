@@ -82,7 +82,8 @@ abstract class TokenCommand implements Subcommand {
                             .column("READ-ONLY", "/readOnly")
                             .timeColumn("CREATED", "/createdAtMillis")
                             .timeColumn("EXPIRES", "/expiresAtMillis")
-                            .timeColumn("LAST USED", "/lastUsedMillis"));
+                            .timeColumn("LAST USED", "/lastUsedMillis")
+                            .column("CREATOR", "/creator"));
             return 0;
         }
     }

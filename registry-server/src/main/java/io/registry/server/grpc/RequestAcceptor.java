@@ -25,6 +25,7 @@ import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final GrpcCounters counters;
     private final LongSupplier nanos;
     private final RateLimitedLog failureLog;
+    private final KeyWait keyWait = new KeyWait();
 
     RequestAcceptor(
             Readiness readiness,
@@ -130,18 +132,27 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         connection.active(nanos.getAsLong());
         Caller caller = Caller.of(connection, message, compression);
-        AccessPolicy.Decision decision = authorizer
-                .policy()
-                .decide(
-                        caller.attempt(service(request)),
-                        row.rule(),
-                        row.resource().apply(request));
+        AccessPolicy policy = authorizer.policy();
+        Supplier<AccessPolicy.Decision> decide = () -> policy.decide(
+                caller.attempt(service(request)), row.rule(), row.resource().apply(request));
+        AccessPolicy.Decision decision;
+        try {
+            decision = decide.get();
+        } catch (RegistryException e) {
+            return keyWait.retry(
+                    e, policy.sources(), connection, message, () -> serve(caller, row, request, decide.get()));
+        }
+        return serve(caller, row, request, decision);
+    }
+
+    private <R> CompletionStage<OutboundEnvelope> serve(
+            Caller caller, RequestTable.Row<R> row, R request, AccessPolicy.Decision decision) {
         String denial = decision.refusal();
         if (denial != null) {
             return now(rejected(row, ErrorCode.FORBIDDEN, denial));
         }
         if (!row.configuration() || request instanceof ConfigRequest.Watch) {
-            connection.usedBy(decision.principal());
+            caller.connection().usedBy(decision.principal());
         }
         counters.countRequest(row.type());
         return row.call().serve(targets, caller.as(decision.principal()), request);

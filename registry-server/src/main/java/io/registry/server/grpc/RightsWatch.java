@@ -14,6 +14,7 @@ import io.registry.server.core.command.ConnectionResources;
 import io.registry.server.core.model.account.Accounts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,11 +25,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Closes connections whose user was deleted or lost a permission in use, or whose API token has ended.
  * Instances, subscriptions, listeners and watches last as long as their connection and are authorized only once. The
- * client may reconnect with its remaining permissions. A changed password or an expired login closes nothing, because
- * that would take running applications down.
+ * client may reconnect with its remaining permissions. A local user's changed password or expired login closes
+ * nothing, because that would take running applications down.
  *
- * <p>An idle client does not show that it has renewed its JWT. So at the expiry it is asked to reconnect, which keeps
- * its instances listed and has everything authorized anew. The old connection is closed in any case.
+ * <p>An idle client does not show that it has renewed its JWT or its external login. So at the expiry it is asked to
+ * reconnect, which keeps its instances listed and has everything authorized anew. The old connection is closed in any
+ * case. That waits while the outage of a login source keeps the client from renewing.
  *
  * <p>A round looks only at API tokens and JWTs. After accounts change or a token ends, every connection is checked twice: it
  * knows only its last caller, and may hold what an earlier one was granted.
@@ -47,7 +49,10 @@ final class RightsWatch {
     private final Authorizer authorizer;
     private final DistroTimer timer;
     private Accounts seen = Accounts.NONE;
-    private Set<String> seenTokens = Set.of();
+    private Set<AccessPolicy.Standing> seenTokens = Set.of();
+
+    /** Connections whose credential has expired, and that have not been asked to reconnect. */
+    private final Set<Connection> overdue = new HashSet<>();
 
     /** Whether a second pass is due. A request authorized just before the change may take effect after the first. */
     private boolean again;
@@ -87,7 +92,7 @@ final class RightsWatch {
         timer.after(every, this::round);
         AccessPolicy policy = authorizer.policy();
         Accounts now = policy.accounts();
-        Set<String> tokens = policy.validTokenIds();
+        Set<AccessPolicy.Standing> tokens = policy.validTokens();
         boolean changed = !now.hasRightsOf(seen) || !tokens.containsAll(seenTokens);
         seenTokens = tokens;
         if (changed || again) {
@@ -102,12 +107,19 @@ final class RightsWatch {
         long nowMillis = policy.nowMillis();
         for (Connection connection : manager.all()) {
             if (connection.takeExpiry(nowMillis)) {
-                if (connection.user().provenUntilMillis() > nowMillis) {
-                    // The later credential may allow less.
-                    pending.add(connection);
-                } else {
-                    renew(connection);
-                }
+                // A later credential may allow less.
+                pending.add(connection);
+                overdue.add(connection);
+            }
+        }
+        for (Connection connection : List.copyOf(overdue)) {
+            Principal user = connection.user();
+            if (!connection.registered() || user.provenUntilMillis() > nowMillis) {
+                overdue.remove(connection);
+                pending.add(connection);
+            } else if (!policy.sources().isInGrace(user)) {
+                overdue.remove(connection);
+                renew(connection);
             }
         }
         pending.forEach(connection -> check(connection, pending));
@@ -120,7 +132,7 @@ final class RightsWatch {
         timer.after(RECONNECT_WITHIN, () -> {
             if (!stopped && connection.registered()) {
                 LOG.info(
-                        "connection closed, its JWT has expired: user={} client={}",
+                        "connection closed, its JWT or login has expired: user={} client={}",
                         connection.user().label(),
                         connection.client());
                 manager.evict(connection, Status.UNAUTHENTICATED.withDescription("token expired!"));

@@ -1,9 +1,12 @@
 package io.registry.server.ldap;
 
 import io.registry.client.tls.TlsContexts;
+import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.LoginSource.RefusedException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -20,11 +23,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.naming.AuthenticationException;
 import javax.naming.Context;
+import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
+import javax.naming.NoPermissionException;
 import javax.naming.OperationNotSupportedException;
 import javax.naming.PartialResultException;
 import javax.naming.directory.Attribute;
@@ -33,6 +39,7 @@ import javax.naming.directory.SearchControls;
 import javax.naming.directory.SearchResult;
 import javax.naming.ldap.LdapContext;
 import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
 import javax.naming.ldap.StartTlsRequest;
 import javax.naming.ldap.StartTlsResponse;
 import javax.net.ssl.SSLParameters;
@@ -57,10 +64,27 @@ final class LdapConnection implements AutoCloseable {
     /** The ids that survive a rename, in OpenLDAP, Active Directory and 389 Directory Server. */
     private static final List<String> IDS = List.of("entryUUID", "objectGUID", "nsUniqueId");
 
+    /** When the password was set, in Active Directory and under OpenLDAP's password policy. */
+    private static final List<String> PASSWORD_TIMES = List.of("pwdLastSet", "pwdChangedTime");
+
+    private static final String MODIFIED = "modifyTimestamp";
+    private static final String FAILED = "pwdFailureTime";
+    private static final String LOCKED = "pwdAccountLockedTime";
+    private static final String GROUP_TYPE = "groupType";
+    private static final String IS_GROUP =
+            "(|(objectClass=group)(objectClass=groupOfNames)(objectClass=groupOfUniqueNames)(objectClass=posixGroup)(member=*))";
+
     /** {@code detail} is what the step has found, or why it has failed. */
     record Step(String url, String step, boolean ok, String detail) {}
 
-    record Entry(String dn, LoginSource.User user) {}
+    /**
+     * A user's entry. The user has the names of their groups, and also the DNs of those that a mapping may mean.
+     *
+     * @param ignored the groups that have a mapped name and yet do not count
+     * @param passwordVersion changes with the password, as far as the directory shows that
+     * @param locked whether even the right password may be called wrong
+     */
+    record Entry(String dn, LoginSource.User user, List<Problem> ignored, String passwordVersion, boolean locked) {}
 
     @FunctionalInterface
     private interface Action<T> {
@@ -150,16 +174,21 @@ final class LdapConnection implements AutoCloseable {
         });
     }
 
-    Entry find(String login) throws IOException, RefusedException {
+    Entry find(String login, GroupRoles roles) throws IOException, RefusedException {
         SearchResult found = step("user", () -> onlyMatch(login), SearchResult::getNameInNamespace);
         return step(
                 "groups",
-                () -> entry(found, login),
-                entry -> String.join(", ", entry.user().groups()));
+                () -> entry(found, login, roles),
+                entry -> Stream.concat(
+                                entry.user().groups().stream(),
+                                entry.ignored().stream().map(Problem::text))
+                        .collect(Collectors.joining("; ")));
     }
 
     private SearchResult onlyMatch(String login) throws NamingException, RefusedException {
-        String[] attributes = Stream.concat(IDS.stream(), Stream.of(config.userAttribute(), MEMBER_OF))
+        String[] attributes = Stream.of(
+                        IDS, PASSWORD_TIMES, List.of(config.userAttribute(), MEMBER_OF, MODIFIED, FAILED, LOCKED))
+                .flatMap(List::stream)
                 .toArray(String[]::new);
         String query = config.userFilter().replace("{0}", login) + " under " + config.base();
         List<SearchResult> found = search(config.base(), config.userFilter(), attributes, 2, login);
@@ -169,7 +198,7 @@ final class LdapConnection implements AutoCloseable {
         return found.get(0);
     }
 
-    private Entry entry(SearchResult found, String login) throws NamingException {
+    private Entry entry(SearchResult found, String login, GroupRoles roles) throws NamingException {
         String dn = found.getNameInNamespace();
         String name = values(found, config.userAttribute()).stream()
                 .sorted()
@@ -183,13 +212,91 @@ final class LdapConnection implements AutoCloseable {
         }
         LdapName groupBase = new LdapName(config.groupBase());
         Set<String> groups = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        Set<LdapName> own = new TreeSet<>();
         for (String groupDn : groupDns) {
-            LdapName group = new LdapName(groupDn);
-            if (!group.isEmpty() && group.startsWith(groupBase)) {
-                groups.add(group.getRdn(group.size() - 1).getValue().toString());
+            own.add(normalized(groupDn));
+        }
+        own.removeIf(group -> group.isEmpty() || !group.startsWith(groupBase));
+        List<Problem> ignored = new ArrayList<>();
+        for (LdapName group : own) {
+            groups.addAll(namesThatCount(group, roles, ignored::add));
+        }
+        return new Entry(
+                dn,
+                new LoginSource.User(id(found), name.toLowerCase(Locale.ROOT), groups),
+                ignored,
+                passwordVersion(found),
+                !values(found, LOCKED).isEmpty());
+    }
+
+    private List<String> namesThatCount(LdapName group, GroupRoles roles, Consumer<Problem> ignored)
+            throws NamingException {
+        String name = leaf(group).getValue().toString();
+        if (!roles.names(name) && !roles.names(group.toString())) {
+            return List.of(name);
+        }
+        if (roles.isImitatedBy(name) || roles.isImitatedBy(group.toString())) {
+            return List.of();
+        }
+        Set<LdapName> namesakes = new TreeSet<>(Set.of(group));
+        for (SearchResult each : groupsNamedLike(group)) {
+            LdapName other = normalized(each.getNameInNamespace());
+            // The sign bit marks a security group.
+            if (values(each, GROUP_TYPE).stream().anyMatch(type -> type.matches("\\d{1,9}"))) {
+                namesakes.remove(other);
+            } else if (leaf(other).equals(leaf(group))) {
+                namesakes.add(other);
             }
         }
-        return new Entry(dn, new LoginSource.User(id(found), name.toLowerCase(Locale.ROOT), groups));
+        if (!namesakes.contains(group)) {
+            ignored.accept(Reason.DISTRIBUTION_LIST.warning(group.toString()));
+            return List.of();
+        }
+        if (namesakes.size() > 1 && roles.names(name)) {
+            String all = namesakes.stream().map(LdapName::toString).collect(Collectors.joining("; "));
+            ignored.accept(Reason.AMBIGUOUS_GROUP.warning(name.toLowerCase(Locale.ROOT), Map.of("groups", all)));
+        }
+        // A name that reads like a DN or a provider's path must not pass for that group.
+        return namesakes.size() > 1 || name.contains("=") || name.startsWith("/")
+                ? List.of(group.toString())
+                : List.of(name, group.toString());
+    }
+
+    /** Without a base for groups, {@code memberOf} may name any group of its domain. */
+    private List<SearchResult> groupsNamedLike(LdapName group) throws NamingException {
+        long domain = group.getRdns().stream()
+                .takeWhile(part -> part.getType().equalsIgnoreCase("dc"))
+                .count();
+        List<String> bases = config.groupBase().isEmpty()
+                ? List.of(group.getPrefix((int) Math.max(1, domain)).toString(), config.base())
+                : List.of(config.groupBase());
+        String filter = "(&(" + leaf(group).getType() + "={0})" + IS_GROUP + ")";
+        for (String base : bases) {
+            try {
+                return search(
+                        base, filter, new String[] {GROUP_TYPE}, 0, leaf(group).getValue());
+            } catch (NameNotFoundException | NoPermissionException | PartialResultException e) {
+                LOG.debug("groups are hidden from the account that searches: base={}", base, e);
+            }
+        }
+        return List.of();
+    }
+
+    private static Rdn leaf(LdapName name) {
+        return name.getRdn(name.size() - 1);
+    }
+
+    private static LdapName normalized(String dn) throws NamingException {
+        return new LdapName(new LdapName(dn).getRdns());
+    }
+
+    private static String passwordVersion(SearchResult entry) throws NamingException {
+        List<String> times = new ArrayList<>();
+        for (String attribute : PASSWORD_TIMES) {
+            times.addAll(values(entry, attribute));
+        }
+        // Where failed binds are noted in the entry, they may count as modifications.
+        return String.valueOf(times.isEmpty() && values(entry, FAILED).isEmpty() ? values(entry, MODIFIED) : times);
     }
 
     private static String id(SearchResult entry) throws NamingException {

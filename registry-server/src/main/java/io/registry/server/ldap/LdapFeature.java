@@ -3,7 +3,8 @@ package io.registry.server.ldap;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
-import io.registry.server.auth.GroupRoles;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.member.Problem;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Access;
@@ -14,6 +15,9 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the directory as a login source, and the call that tests its settings. */
@@ -24,15 +28,29 @@ public final class LdapFeature implements Feature {
     private static final Param<String> PASSWORD = bounded(
             Param.text("password", "That user's password, to check it too.").untrimmed());
 
+    private static final PeerCall<WrongPasswords.Mark, WrongPasswords.Mark> WRONG_PASSWORD =
+            PeerCall.json("ldap.wrong-password", WrongPasswords.Mark.class, WrongPasswords.Mark.class);
+
+    /** A member that misses the news costs the user one more failed bind. */
+    private static final long TELL_MILLIS_MAX = 500;
+
     private record LdapReport(boolean ok, List<LdapConnection.Step> steps) {}
 
     private final @Nullable Directory directory;
-    private final GroupRoles roles;
 
     /** {@code config} is null while LDAP is off. */
     public LdapFeature(NodeContext node, @Nullable LdapConfig config, ExternalLogins logins) {
-        this.directory = config == null ? null : new Directory(config, node.nanos());
-        this.roles = logins.groupRoles();
+        WrongPasswords wrong = new WrongPasswords(
+                mark -> node.members()
+                        .askOthers(WRONG_PASSWORD, mark)
+                        .completeOnTimeout(List.of(), TELL_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .join(),
+                node.nanos());
+        node.members().handleAsync(WRONG_PASSWORD, mark -> {
+            wrong.add(mark);
+            return CompletableFuture.completedFuture(mark);
+        });
+        this.directory = config == null ? null : new Directory(config, logins.groupRoles(), wrong, node.nanos());
         if (directory != null) {
             logins.add(directory);
         }
@@ -45,6 +63,13 @@ public final class LdapFeature implements Feature {
             }
             return text;
         });
+    }
+
+    @Override
+    public void problems(Consumer<Problem> found) {
+        if (directory != null) {
+            directory.problems(found);
+        }
     }
 
     @Override
@@ -68,7 +93,7 @@ public final class LdapFeature implements Feature {
         if (user == null && password != null) {
             throw PASSWORD.refusal("***", "only together with username");
         }
-        List<LdapConnection.Step> steps = directory.test(user, password, roles);
+        List<LdapConnection.Step> steps = directory.test(user, password);
         return RecordJson.success(new LdapReport(steps.stream().allMatch(LdapConnection.Step::ok), steps));
     }
 }

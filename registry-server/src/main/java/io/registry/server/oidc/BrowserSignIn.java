@@ -105,7 +105,7 @@ final class BrowserSignIn {
                 throw new RefusedException("the provider answered "
                         + (error == null ? "without a code" : (error + " " + description).strip()));
             }
-            Account account = logins.signIn(flow.source(), flow.finish(secret, code));
+            Account account = logins.signIn(flow.source(), flow.finish(secret, code), call.origin());
             return redirect(landing(), cookie(Content.TOKEN, tokens.issue(account, logins.sessionLife())));
         } catch (RefusedException e) {
             return failure(403, "sign-in refused: " + e.getMessage());

@@ -13,15 +13,21 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.JWTClaimsSetVerifier;
 import io.registry.server.auth.LoginSource;
+import java.io.IOException;
 import java.text.ParseException;
+import java.time.Instant;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,19 +57,11 @@ final class Provider implements LoginSource {
     private final OidcConfig config;
     private final ProviderDiscovery discovery;
     private final LongSupplier wallMillis;
-    private final DefaultJWTClaimsVerifier<SecurityContext> bearerClaims;
 
     Provider(OidcConfig config, ProviderDiscovery discovery, LongSupplier wallMillis) {
         this.config = config;
         this.discovery = discovery;
         this.wallMillis = wallMillis;
-        // Nimbus asks these sets for null, which immutable ones reject.
-        this.bearerClaims = new DefaultJWTClaimsVerifier<>(
-                new HashSet<>(config.audiences()),
-                new JWTClaimsSet.Builder().issuer(config.issuer()).build(),
-                new HashSet<>(List.of("sub", "exp")),
-                null);
-        this.bearerClaims.setMaxClockSkew(CLOCK_SKEW_SECONDS);
     }
 
     @Override
@@ -77,12 +75,27 @@ final class Provider implements LoginSource {
     }
 
     @Override
+    public String probe() throws IOException {
+        return discovery.probe();
+    }
+
+    @Override
+    public void recall(String memo) {
+        discovery.recall(memo);
+    }
+
+    @Override
+    public CompletionStage<?> whenKeysLoaded() {
+        return discovery.whenLoaded();
+    }
+
+    @Override
     public boolean takesTokens() {
         return !config.audiences().isEmpty();
     }
 
     @Override
-    public @Nullable Bearer checkToken(String token, boolean mayBlock) throws RefusedException {
+    public @Nullable Bearer checkToken(String token, boolean mayBlock, LongPredicate inGrace) throws RefusedException {
         if (token.length() > TOKEN_MAX) {
             throw new RefusedException(token.length() + " characters (expected: at most " + TOKEN_MAX + ")");
         }
@@ -92,23 +105,49 @@ final class Provider implements LoginSource {
         } catch (ParseException | RuntimeException notAJwt) {
             return null;
         }
-        return ALGORITHMS.contains(jwt.getHeader().getAlgorithm()) ? bearer(verify(jwt, bearerClaims, mayBlock)) : null;
+        return ALGORITHMS.contains(jwt.getHeader().getAlgorithm())
+                ? bearer(verify(jwt, (claims, context) -> checkClaims(claims, inGrace), mayBlock))
+                : null;
+    }
+
+    /** A JWT that is in the grace of an outage is checked as of its expiry. */
+    private void checkClaims(JWTClaimsSet claims, LongPredicate inGrace) throws BadJWTException {
+        long now = wallMillis.getAsLong();
+        Date expiry = claims.getExpirationTime();
+        boolean excused = expiry != null && endMillis(expiry) <= now && inGrace.test(endMillis(expiry));
+        // Nimbus asks these sets for null, which immutable ones reject.
+        var rules =
+                new DefaultJWTClaimsVerifier<SecurityContext>(
+                        new HashSet<>(config.audiences()),
+                        new JWTClaimsSet.Builder().issuer(config.issuer()).build(),
+                        new HashSet<>(List.of("sub", "exp")),
+                        null) {
+                    @Override
+                    protected Date currentTime() {
+                        return excused ? expiry : Date.from(Instant.ofEpochMilli(now));
+                    }
+                };
+        rules.setMaxClockSkew(CLOCK_SKEW_SECONDS);
+        rules.verify(claims, null);
+    }
+
+    private static long endMillis(Date expiry) {
+        return TimeUnit.SECONDS.toMillis(expiry.toInstant().getEpochSecond() + CLOCK_SKEW_SECONDS);
     }
 
     // The keys are the same object until they change.
     @SuppressWarnings("ReferenceEquality")
     private Bearer bearer(Verified verified) throws RefusedException {
         JWKSet keys = verified.keys();
-        long end = verified.claims()
-                .getExpirationTime()
-                .toInstant()
-                .plusSeconds(CLOCK_SKEW_SECONDS)
-                .getEpochSecond();
+        JWTClaimsSet claims = verified.claims();
+        Date issued = claims.getIssueTime();
         return new Bearer(
-                user(verified.claims().getClaims()),
-                TimeUnit.SECONDS.toMillis(end),
-                () -> wallMillis.getAsLong() / 1000 < end
-                        && discovery.current(false).keys() == keys);
+                user(claims.getClaims()),
+                issued == null
+                        ? 0
+                        : TimeUnit.SECONDS.toMillis(issued.toInstant().getEpochSecond() - CLOCK_SKEW_SECONDS),
+                endMillis(claims.getExpirationTime()),
+                () -> discovery.current(false).keys() == keys);
     }
 
     /** Checks the claims first, so that an expired or foreign token neither costs a signature check nor loads keys. */

@@ -9,10 +9,14 @@ import io.registry.server.codec.UntrustedText;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,12 +25,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the provider's endpoints and keys in the background. The last ones stay in use while it is down.
  *
- * <p><b>Threading</b>: thread-safe. Loads run on the one thread of the scheduler.
+ * <p><b>Threading</b>: thread-safe. Loads run one at a time, on the scheduler or in a probe.
  */
 final class ProviderDiscovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProviderDiscovery.class);
-    private static final Duration RETRY = Duration.ofSeconds(10);
 
     /** After a load that a caller has asked for; anybody can send a token with an unknown key. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -41,8 +44,8 @@ final class ProviderDiscovery {
     private final ScheduledExecutorService scheduler;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
 
-    /** Opens when the requested load ends, and is removed after the pause. */
-    private final AtomicReference<@Nullable CountDownLatch> requested = new AtomicReference<>();
+    /** Completes when the requested load ends, and is removed after the pause. */
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> requested = new AtomicReference<>();
 
     private volatile @Nullable Published published;
     private volatile @Nullable String problem;
@@ -53,13 +56,39 @@ final class ProviderDiscovery {
         this.scheduler = scheduler;
     }
 
+    /** Starts the periodic loads. The probes make the first, and repeat one that has failed. */
     void start() {
-        scheduler.execute(this::refresh);
+        after(config.keysRefresh(), () -> {
+            load(true);
+            start();
+        });
     }
 
-    private void refresh() {
-        load();
-        after(problem == null ? config.keysRefresh() : RETRY, this::refresh);
+    /** Returns the discovery document and the keys, each in one line. */
+    String probe() throws IOException {
+        load(problem != null);
+        String failure = problem;
+        Published known = published;
+        if (failure != null || known == null) {
+            throw new IOException(failure);
+        }
+        return known.metadata().toJSONObject().toJSONString() + "\n" + known.keys();
+    }
+
+    synchronized void recall(String memo) {
+        try {
+            if (published == null) {
+                String[] lines = memo.split("\n", 2);
+                published = new Published(metadata(lines[0]), JWKSet.parse(lines[1]));
+                LOG.info("OIDC keys of the last contact are in use: issuer={}", config.issuer());
+            }
+        } catch (IOException | ParseException | java.text.ParseException | RuntimeException e) {
+            LOG.warn("OIDC keys of the last contact ignored: {}", UntrustedText.sanitize(e.toString(), 400));
+        }
+    }
+
+    CompletionStage<?> whenLoaded() {
+        return Objects.requireNonNullElse(requested.get(), CompletableFuture.completedFuture(true));
     }
 
     private void after(Duration delay, Runnable task) {
@@ -83,17 +112,17 @@ final class ProviderDiscovery {
      * @throws RegistryException {@code NOT_READY} if that has failed or has not ended
      */
     Published reloaded(boolean mayBlock) {
-        CountDownLatch mine = new CountDownLatch(1);
-        CountDownLatch load = requested.compareAndExchange(null, mine);
+        CompletableFuture<Boolean> mine = new CompletableFuture<>();
+        CompletableFuture<Boolean> load = requested.compareAndExchange(null, mine);
         if (load == null) {
             load = mine;
             scheduler.execute(() -> {
-                load();
-                mine.countDown();
+                load(true);
+                mine.complete(true);
                 after(PAUSE, () -> requested.set(null));
             });
         }
-        boolean ended = load.getCount() == 0 || (mayBlock && await(load));
+        boolean ended = load.isDone() || (mayBlock && await(load));
         String failure = problem;
         Published known = published;
         if (!ended || failure != null || known == null) {
@@ -102,13 +131,15 @@ final class ProviderDiscovery {
         return known;
     }
 
-    private boolean await(CountDownLatch load) {
+    private boolean await(CompletableFuture<Boolean> load) {
         if (!waiting.tryAcquire()) {
             return false;
         }
         try {
             // A load makes two requests.
-            return load.await(2 * config.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            return load.get(2 * config.timeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException notLoaded) {
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -117,9 +148,13 @@ final class ProviderDiscovery {
         }
     }
 
-    private void load() {
+    private synchronized void load(boolean withKeys) {
         try {
-            OIDCProviderMetadata metadata = metadata();
+            OIDCProviderMetadata metadata = metadata(client.get(
+                    URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration")));
+            if (!withKeys && published != null) {
+                return;
+            }
             JWKSet keys = JWKSet.parse(client.get(metadata.getJWKSetURI())).toPublicJWKSet();
             Published before = published;
             if (before != null && problem == null && before.keys().equals(keys)) {
@@ -137,9 +172,8 @@ final class ProviderDiscovery {
         }
     }
 
-    private OIDCProviderMetadata metadata() throws IOException, ParseException {
-        URI document = URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(client.get(document));
+    private OIDCProviderMetadata metadata(String document) throws IOException, ParseException {
+        OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(document);
         if (!metadata.getIssuer().getValue().equals(config.issuer())) {
             throw new IOException(
                     "it names the issuer " + metadata.getIssuer() + " (expected: exactly " + config.issuer() + ")");

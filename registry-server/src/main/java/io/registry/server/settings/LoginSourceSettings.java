@@ -2,6 +2,7 @@ package io.registry.server.settings;
 
 import io.registry.api.error.RegistryException;
 import io.registry.api.text.Hosts;
+import io.registry.api.text.TypedText;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.ldap.LdapConfig;
@@ -13,6 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
@@ -22,18 +26,31 @@ import org.jspecify.annotations.Nullable;
  * The settings of LDAP and OIDC; each is null while it is off.
  *
  * @param sessionLife how long the login of an external user lasts
+ * @param outageGrace how long clients may use an expired credential while its source is down
  */
 public record LoginSourceSettings(
-        @Nullable LdapConfig ldap, @Nullable OidcConfig oidc, GroupRoles groupRoles, Duration sessionLife) {
+        @Nullable LdapConfig ldap,
+        @Nullable OidcConfig oidc,
+        GroupRoles groupRoles,
+        Duration sessionLife,
+        Duration outageGrace) {
 
     static final String LDAP = "registry.access.ldap.";
     static final String OIDC = "registry.access.oidc.";
     static final String GROUP_ROLES = "registry.access.group-roles";
 
+    /** One item of the list, whose commas may stand in quotes. */
+    private static final Pattern ITEM = Pattern.compile("(?:\"[^\"]*\"|[^,\\uff0c])++");
+
+    private static final Pattern MAPPING = Pattern.compile("(?:\"([^\"]+)\"|([^=]+?))\\s*=\\s*([^=]+)");
+
     static LoginSourceSettings read(Settings settings, Duration localSessionLife) {
         LdapConfig ldap = ldap(settings);
         OidcConfig oidc = oidc(settings);
-        GroupRoles roles = new GroupRoles(settings.list(GROUP_ROLES, List.of()).stream()
+        GroupRoles roles = new GroupRoles(ITEM.matcher(settings.text(GROUP_ROLES, ""))
+                .results()
+                .map(item -> TypedText.strip(item.group()))
+                .filter(item -> !item.isEmpty())
                 .map(each -> mapping(settings, each))
                 .distinct()
                 .toList());
@@ -46,23 +63,33 @@ public record LoginSourceSettings(
                 Collections.min(List.of(Duration.ofHours(1), localSessionLife)),
                 Duration.ofSeconds(10),
                 localSessionLife);
-        return new LoginSourceSettings(ldap, oidc, roles, life);
+        Duration grace = settings.duration(
+                "registry.access.outage-grace", Duration.ofHours(24), Duration.ZERO, Duration.ofDays(7));
+        return new LoginSourceSettings(ldap, oidc, roles, life, grace);
     }
 
     private static GroupRoles.Mapping mapping(Settings settings, String text) {
-        String[] parts = text.split("\\s*=\\s*", -1);
-        if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
+        Matcher parts = MAPPING.matcher(text);
+        if (!parts.matches()) {
             throw settings.refusal(
                     GROUP_ROLES,
                     text,
-                    "GROUP=ROLE with commas between, such as ops=ROLE_ADMIN,dev=apps; a group's name, not its DN");
+                    "GROUP=ROLE with commas between, such as ops=ROLE_ADMIN,dev=apps; a DN in double quotes");
         }
         try {
-            AccountOperator.checkName("role", parts[1]);
+            AccountOperator.checkName("role", parts.group(3));
         } catch (RegistryException e) {
             throw new StartupException(settings.label(GROUP_ROLES) + ": " + e.getMessage());
         }
-        return new GroupRoles.Mapping(parts[0], parts[1]);
+        String group = Objects.requireNonNullElse(parts.group(1), parts.group(2));
+        try {
+            // The directory's DNs are spelled in the same way before they are compared.
+            return new GroupRoles.Mapping(
+                    group.matches("\\w+\\s*=.*") ? new LdapName(new LdapName(group).getRdns()).toString() : group,
+                    parts.group(3));
+        } catch (InvalidNameException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw settings.refusal(GROUP_ROLES, text, "a DN such as \"cn=ops,dc=example,dc=org\"");
+        }
     }
 
     private static @Nullable LdapConfig ldap(Settings settings) {

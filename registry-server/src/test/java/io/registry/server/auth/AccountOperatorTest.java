@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
+import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.persistent.PersistentStore;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -133,7 +135,8 @@ class AccountOperatorTest {
         accounts.create("alice", "of alice");
         accounts.bind("ROLE_ADMIN", "alice");
         accounts.bind("ROLE_ADMIN", "bob");
-        new ExternalUsers(log, store, new Secrets()).signIn("ldap", "1", "mei", Set.of("ROLE_ADMIN"));
+        new ExternalUsers(log, store, new Secrets())
+                .signIn(new Account.External("ldap", "1", List.of("ROLE_ADMIN")), "mei");
         log.become(LateLog.Manner.WAITING);
         CompletionStage<Void> first = accounts.delete("alice");
         CompletionStage<Void> deleted = accounts.delete("bob");

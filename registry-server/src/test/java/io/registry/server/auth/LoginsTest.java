@@ -12,6 +12,7 @@ import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.LogCapture;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,11 @@ class LoginsTest {
             () -> CompletableFuture.completedFuture(true),
             () -> false,
             new GroupRoles(List.of()),
-            Duration.ofHours(1));
+            Duration.ofHours(1),
+            source -> new SourceWatch(
+                    source, Duration.ofHours(1), Duration.ZERO, Path.of("unused"), () -> false, () -> 1),
+            () -> 1,
+            event -> {});
     private Logins logins;
 
     /** Reports that a password matches the hash made of it, once the test allows it. */
@@ -364,6 +369,11 @@ class LoginsTest {
         @Override
         public LoginSource.Status status() {
             return new LoginSource.Status(name(), "", null);
+        }
+
+        @Override
+        public String probe() {
+            return "";
         }
 
         @Override

@@ -40,9 +40,13 @@ class TokensAndExternalUsersTest {
         return stage.toCompletableFuture().join();
     }
 
+    private CompletionStage<Account> signIn(String source, String id, String login, List<String> roles) {
+        return external.signIn(new Account.External(source, id, roles), login);
+    }
+
     @Test
     void aLoginWithATokenExpiresWithIt() {
-        var created = done(apiTokens.create("nacos", "ci", true, now.get() + 1_000));
+        var created = done(apiTokens.create("nacos", "nacos", "ci", true, now.get() + 1_000));
         String login = tokens.issue("nacos", new Principal.Token(created.token().id(), "ci", true));
         now.addAndGet(999);
         assertThat(tokens.check(login)).isEqualTo(tokens.check(created.text()));
@@ -56,7 +60,7 @@ class TokensAndExternalUsersTest {
 
     @Test
     void anHourOfCallsStoresTheLastUseSixTimes() {
-        String token = done(apiTokens.create("nacos", "ci", false, 0)).text();
+        String token = done(apiTokens.create("nacos", "nacos", "ci", false, 0)).text();
         Set<Long> stored = new HashSet<>();
         for (int second = 0; second < 3_600; second++) {
             now.addAndGet(1_000);
@@ -73,34 +77,31 @@ class TokensAndExternalUsersTest {
     @Test
     void anExternalUserIsKnownByIdAndInheritsNothingByName() {
         accounts.create("ldap/ann", "a local one");
-        Account first = done(external.signIn("ldap", "1", "Nacos", List.of()));
+        Account first = done(signIn("ldap", "1", "Nacos", List.of()));
 
         assertThat(first.name()).isEqualTo("ldap/nacos");
         assertThat(first.allRoles()).isEmpty();
-        assertThat(done(external.signIn("ldap", "2", "nacos", List.of())).name())
-                .startsWith("ldap/nacos~");
-        assertThat(done(external.signIn("ldap", "3", "ann", List.of())).name()).startsWith("ldap/ann~");
-        Account odd = done(external.signIn("oidc", "1", "a \"b\" ".repeat(50), List.of()));
+        assertThat(done(signIn("ldap", "2", "nacos", List.of())).name()).startsWith("ldap/nacos~");
+        assertThat(done(signIn("ldap", "3", "ann", List.of())).name()).startsWith("ldap/ann~");
+        Account odd = done(signIn("oidc", "1", "a \"b\" ".repeat(50), List.of()));
         assertThat(tokens.check(tokens.issue(odd)).principal().name())
                 .startsWith("oidc/a__b_")
                 .hasSize(64);
         assertThatThrownBy(() -> done(accounts.resetPassword("ldap/nacos", "a password")))
                 .hasMessageContaining("expected: a local user");
         log.become(LateLog.Manner.WAITING);
-        assertThat(done(external.signIn("ldap", "1", "renamed", List.of()))).isEqualTo(first);
+        assertThat(done(signIn("ldap", "1", "renamed", List.of()))).isEqualTo(first);
     }
 
     @Test
     void leavingAGroupKeepsRolesGivenByHandAndThePermissionsOfTheRole() {
         external.importUser("ldap", "Mei");
         accounts.bind("auditors", "ldap/mei");
-        assertThat(done(external.signIn("ldap", "1", "MEI", List.of("apps"))).allRoles())
-                .containsExactly("apps", "auditors");
+        assertThat(done(signIn("ldap", "1", "MEI", List.of("apps"))).allRoles()).containsExactly("apps", "auditors");
         Permission permission = new Permission("apps", "dev:*:*", "r");
         accounts.grant(permission);
 
-        assertThat(done(external.signIn("ldap", "1", "mei", List.of())).allRoles())
-                .containsExactly("auditors");
+        assertThat(done(signIn("ldap", "1", "mei", List.of())).allRoles()).containsExactly("auditors");
         accounts.delete("ldap/mei");
 
         assertThat(accounts.accounts().permissions()).containsExactly(permission);
@@ -108,15 +109,15 @@ class TokensAndExternalUsersTest {
 
     @Test
     void theCredentialsOfAnExternalUserAreBoundedAndEndWithIt() {
-        String login = tokens.issue(done(external.signIn("ldap", "1", "mei", List.of())));
-        var created = done(apiTokens.create("ldap/mei", "laptop", false, 0));
+        String login = tokens.issue(done(signIn("ldap", "1", "mei", List.of())));
+        var created = done(apiTokens.create("nacos", "ldap/mei", "laptop", false, 0));
         assertThat(created.token().expiresAtMillis())
                 .isEqualTo(now.get() + Duration.ofDays(30).toMillis());
         List<String> both = List.of(login, created.text());
         assertThat(both).allMatch(each -> tokens.check(each).problem() == null);
 
         accounts.delete("ldap/mei");
-        done(external.signIn("ldap", "1", "mei", List.of()));
+        done(signIn("ldap", "1", "mei", List.of()));
 
         assertThat(both).noneMatch(each -> tokens.check(each).problem() == null);
     }

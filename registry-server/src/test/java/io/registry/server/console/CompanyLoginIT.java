@@ -77,6 +77,26 @@ class CompanyLoginIT extends BrowserSuite {
         assertThat(server.log()).contains("OIDC sign-in failed").doesNotContain("eyJ", "hush", "code=");
     }
 
+    @Test
+    void signingInAgainKeepsUnsavedEdits() {
+        server.http()
+                .post("/v3/admin/cs/config", "groupName", "G", "dataId", "draft", "content", "one")
+                .ok();
+        try (Tab tab = chromium.open(server, "en", SOURCES).allowing(provider.issuer())) {
+            signIn(tab);
+            tab.go("edit?namespaceId=public&groupName=G&dataId=draft").sees("one");
+            tab.page().locator(".ace_content").click();
+            tab.page().keyboard().type(" two");
+            server.http().delete("/v3/auth/user", "username", "oidc/ann").ok();
+            tab.sees("Your session has ended");
+            provider.expect("1", Map.of("preferred_username", "ann", "groups", List.of("ops")));
+
+            tab.click("SSO").sees("oidc/ann").sees("one two");
+
+            tab.page().waitForCondition(() -> tab.page().context().pages().size() == 1);
+        }
+    }
+
     private void signIn(Tab tab) {
         provider.expect("1", Map.of("preferred_username", "ann", "groups", List.of("ops")));
         tab.click("SSO").sees("oidc/ann").seesRow("OIDC", provider.issuer());

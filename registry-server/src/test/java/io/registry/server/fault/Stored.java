@@ -336,7 +336,7 @@ enum Stored {
     },
 
     /** The state is whether it is an administrator. */
-    EXTERNAL_USER("/v3/auth/role", "already bound|not found!") {
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|nobody was deleted") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             if (!removes(presumed, random)) {
@@ -347,7 +347,10 @@ enum Stored {
             }
             return switch (random.nextInt(3)) {
                 case 0 ->
-                    new Write("delete", new Request("DELETE", "/v3/auth/user", key(object)), state -> done(ABSENT));
+                    new Write(
+                            "delete",
+                            new Request("DELETE", "/v3/auth/user", key(object)),
+                            state -> state.equals(ABSENT) ? declined(state) : done(ABSENT));
                 case 1 ->
                     new Write(
                             "promote",

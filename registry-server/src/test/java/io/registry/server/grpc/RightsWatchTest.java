@@ -7,12 +7,14 @@ import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Authenticator;
 import io.registry.server.auth.DenialReport;
 import io.registry.server.auth.Principal;
+import io.registry.server.auth.SourceRules;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.service.Selection;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,9 @@ class RightsWatchTest {
     private static final Duration EVERY = Duration.ofSeconds(1);
 
     private final GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
+
+    private boolean sourceDown;
+    private boolean unconfirmed;
 
     private Connection connect(Principal user) {
         GrpcFixture.Client client = node.connect();
@@ -45,6 +50,17 @@ class RightsWatchTest {
         AccessPolicy policy = new AccessPolicy(
                 node.core.store,
                 credentials -> Authenticator.Identity.unknown("not asked here"),
+                new SourceRules() {
+                    @Override
+                    public boolean isInGrace(Principal caller) {
+                        return sourceDown;
+                    }
+
+                    @Override
+                    public boolean needsConfirmation(Account account) {
+                        return unconfirmed;
+                    }
+                },
                 new AccessConfig(AccessConfig.Login.REQUIRED, AccessConfig.Login.REQUIRED, AccessConfig.Login.OPEN),
                 new DenialReport(node.core.time::wallMillis),
                 node.core.time::wallMillis,
@@ -62,7 +78,7 @@ class RightsWatchTest {
 
     @Test
     void aConnectionClosesWhenItsApiTokenExpires() {
-        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, node.core.time.wallMillis() + 10_000, 0);
+        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, node.core.time.wallMillis() + 10_000, 0, "");
         node.core.store.apply(new AccountCommand.CreateToken(token));
         connect(Principal.of(token));
         connect(Principal.user("bob"));
@@ -76,7 +92,7 @@ class RightsWatchTest {
 
     @Test
     void aSubscriptionOutlastsItsRevokedTokenOnlyIfTheLastCallerMayHaveIt() {
-        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, 0, 0);
+        ApiToken token = new ApiToken("id", "bob", "ci", "hash", true, 0, 0, 0, "");
         node.core.store.apply(new AccountCommand.CreateToken(token));
         node.core.store.apply(new AccountCommand.PutUser("guest", "hash", null));
         node.core.time.advance(EVERY.multipliedBy(5));
@@ -91,7 +107,9 @@ class RightsWatchTest {
     }
 
     private Principal jwt(int seconds, String... roles) {
-        return Principal.user("oidc/app").withRoles(Set.of(roles), node.core.time.wallMillis() + seconds * 1_000L);
+        return Principal.proven(
+                "oidc/app",
+                new Principal.Proof("oidc", "app", Set.of(roles), 0, node.core.time.wallMillis() + seconds * 1_000L));
     }
 
     @Test
@@ -110,6 +128,36 @@ class RightsWatchTest {
         assertThat(node.manager.all()).filteredOn(Connection::registered).containsOnly(renewed);
 
         node.core.time.advance(EVERY.multipliedBy(60));
+        assertThat(node.manager.count()).isZero();
+    }
+
+    @Test
+    void aConnectionOutlastsItsJwtUntilTheGraceOfAnOutageEnds() {
+        connect(jwt(1, Account.ADMIN_ROLE));
+        Connection local = connect(Principal.user("bob"));
+        sourceDown = true;
+        node.core.time.advance(EVERY.multipliedBy(13));
+        assertThat(node.manager.count()).isEqualTo(2);
+
+        sourceDown = false;
+        node.core.time.advance(EVERY.multipliedBy(12));
+
+        assertThat(node.manager.all()).filteredOn(Connection::registered).containsOnly(local);
+    }
+
+    @Test
+    void aConnectionClosesWhenItsApiTokenLosesTheRoleOfAGroup() {
+        node.core.store.apply(new AccountCommand.PutExternalUser(
+                "ldap/mei", "!", new Account.External("ldap", "1", List.of(Account.ADMIN_ROLE))));
+        ApiToken token = new ApiToken("id", "ldap/mei", "ci", "hash", false, 0, 0, 0, "");
+        node.core.store.apply(new AccountCommand.CreateToken(token));
+        connect(Principal.of(token));
+        node.core.time.advance(EVERY.multipliedBy(5));
+        assertThat(node.manager.count()).isOne();
+
+        unconfirmed = true;
+        node.core.time.advance(EVERY.multipliedBy(3));
+
         assertThat(node.manager.count()).isZero();
     }
 

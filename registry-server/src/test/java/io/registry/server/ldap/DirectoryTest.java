@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.unboundid.asn1.ASN1StreamReader;
 import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSearchRequest;
+import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSimpleBindRequest;
 import com.unboundid.ldap.listener.interceptor.InMemoryOperationInterceptor;
 import com.unboundid.ldap.protocol.ExtendedResponseProtocolOp;
 import com.unboundid.ldap.protocol.LDAPMessage;
 import com.unboundid.ldap.sdk.Control;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.ModificationType;
+import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchResultReference;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +88,8 @@ class DirectoryTest {
                         .access()
                         .sources()
                         .ldap()),
+                new GroupRoles(List.of()),
+                new WrongPasswords(mark -> {}, System::nanoTime),
                 System::nanoTime);
     }
 
@@ -175,6 +180,39 @@ class DirectoryTest {
     }
 
     @Test
+    void probesDoNotRepeatAWrongPasswordOfTheAccountThatSearches() throws Exception {
+        try (TestDirectory directory = new TestDirectory()) {
+            Directory client = client(url(directory.port()), "bind-password=old");
+            for (int i = 0; i < 5; i++) {
+                assertThatThrownBy(client::probe).hasMessageContaining("error code 49");
+            }
+            assertThat(directory.binds(TestDirectory.READER)).isOne();
+        }
+    }
+
+    @Test
+    void thePasswordOfALockedAccountWorksOnceItIsUnlocked() throws Exception {
+        AtomicBoolean locked = new AtomicBoolean(true);
+        try (TestDirectory directory =
+                new TestDirectory(config -> config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+                    @Override
+                    public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest bind)
+                            throws LDAPException {
+                        if (bind.getRequest().getBindDN().contains("alice") && locked.getAndSet(false)) {
+                            throw new LDAPException(
+                                    ResultCode.INVALID_CREDENTIALS, "AcceptSecurityContext error, data 775");
+                        }
+                    }
+                }))) {
+            directory.person("alice");
+            Directory client = client(url(directory.port()));
+
+            assertThatThrownBy(() -> alice(client)).hasMessageContaining("data 775");
+            assertThat(alice(client).login()).isEqualTo("alice");
+        }
+    }
+
+    @Test
     void theNextAddressTakesOverFromAClosedAndAHangingOne() throws Exception {
         try (TestDirectory directory = new TestDirectory();
                 CutProxy hanging = CutProxy.to(directory.port())) {
@@ -218,11 +256,8 @@ class DirectoryTest {
                     "slapd listens",
                     Duration.ofSeconds(30),
                     () -> !slapd.isAlive()
-                            || client(url(plain))
-                                    .test(null, null, new GroupRoles(List.of()))
-                                    .get(0)
-                                    .ok());
-            assertThat(client(url(plain)).test(null, null, new GroupRoles(List.of())))
+                            || client(url(plain)).test(null, null).get(0).ok());
+            assertThat(client(url(plain)).test(null, null))
                     .as(Files.readString(files.resolve("slapd.log")))
                     .allMatch(LdapConnection.Step::ok);
             for (String url : named) {

@@ -182,6 +182,7 @@ class RegistryPropertiesTest {
         expected.put("registry.access.oidc.keys-refresh", "300s");
         expected.put("registry.access.group-roles", "");
         expected.put("registry.access.external-session-life", "1h");
+        expected.put("registry.access.outage-grace", "24h");
         expected.put("registry.dns.port", "");
         expected.put("registry.dns.domain", "registry.internal");
         expected.put("registry.dns.ttl", "5s");

@@ -93,7 +93,7 @@ class BackupFileTest {
                             new AccountCommand.FoundAccess("nacos", "shared", key),
                             new AccountCommand.PutUser("ann", "hash", null),
                             new AccountCommand.BindRole("ROLE_ADMIN", "ann"),
-                            new AccountCommand.CreateToken(new ApiToken("id", "ann", "ci", "hash", true, 1, 2, 3)),
+                            new AccountCommand.CreateToken(new ApiToken("id", "ann", "ci", "hash", true, 1, 2, 3, "")),
                             retirement)
                     .forEach(saved::apply);
             PersistentStore store = new PersistentStore();

@@ -98,6 +98,7 @@ public record Problem(
         CLOCK("clock"),
         CERTIFICATE("certificate"),
         BACKUP("backup"),
+        LOGIN_SOURCE("login-source"),
         AT_LIMIT("at-limit"),
         LOSS_HELD("loss-held"),
         UNHEALTHY("unhealthy"),

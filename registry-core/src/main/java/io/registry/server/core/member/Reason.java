@@ -255,6 +255,18 @@ public enum Reason {
             Kind.SWITCHED_OFF,
             "An operator has switched off health checks: dead instances stay healthy.",
             "Undo it with PUT /nacos/v1/ns/operator/switches?{subject}."),
+    LOGIN_SOURCE_DOWN(
+            Kind.LOGIN_SOURCE,
+            "The login source {subject} is unavailable, so nobody can log in through it: {cause}",
+            "Repair it before registry.access.outage-grace ends, and do not restart the applications that use it."),
+    AMBIGUOUS_GROUP(
+            Kind.LOGIN_SOURCE,
+            "The name {subject} gives no role, because several groups have it: {groups}",
+            "Put the DN of one of them into registry.access.group-roles, in double quotes."),
+    DISTRIBUTION_LIST(
+            Kind.LOGIN_SOURCE,
+            "{subject} gives no role, because it is a distribution list.",
+            "Put the DN of a security group into registry.access.group-roles, in double quotes."),
     DENIED(
             Kind.REFUSED,
             "[Denied calls: ]{count} from {subject}. The last: {action} ({cause}).",

@@ -5,7 +5,9 @@ import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.model.account.SigningKey;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +142,13 @@ public sealed interface AccountCommand extends PersistentCommand {
      */
     record PutExternalUser(String name, String passwordHash, Account.External external) implements AccountCommand {
         @Override
+        public int levelOfValues() {
+            return external.groups().isEmpty() && external.confirmedMillis() == 0
+                    ? FeatureLevel.BASE
+                    : FeatureLevel.VERSION_1_1;
+        }
+
+        @Override
         public PersistentChange applyTo(StateEditor editor) {
             Accounts accounts = editor.state().accounts();
             Account before = accounts.user(name);
@@ -176,6 +185,11 @@ public sealed interface AccountCommand extends PersistentCommand {
     /** Adds an API token if its user exists, unless its id or name is taken. */
     record CreateToken(ApiToken token) implements AccountCommand {
         @Override
+        public int levelOfValues() {
+            return token.creator().isEmpty() ? FeatureLevel.BASE : FeatureLevel.VERSION_1_1;
+        }
+
+        @Override
         public PersistentChange applyTo(StateEditor editor) {
             Accounts accounts = editor.state().accounts();
             if (accounts.user(token.user()) == null) {
@@ -192,6 +206,32 @@ public sealed interface AccountCommand extends PersistentCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.remove(AccountStorage.TOKENS, id);
+        }
+    }
+
+    /** Ends the JWTs that a user has got so far. Nobody knows when they expire, so the oldest revocation gives way. */
+    record RevokeJwts(String subject, long issuedUntilMillis) implements AccountCommand {
+        private static final int KEPT_MAX = 10_000;
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            Map<String, Long> revoked = editor.state().accounts().revokedJwts();
+            if (revoked.size() >= KEPT_MAX && !revoked.containsKey(subject)) {
+                editor.set(
+                        AccountStorage.REVOKED_JWTS,
+                        Collections.min(revoked.entrySet(), Map.Entry.comparingByValue())
+                                .getKey(),
+                        null);
+            }
+            return editor.set(
+                    AccountStorage.REVOKED_JWTS,
+                    subject,
+                    Math.max(issuedUntilMillis, revoked.getOrDefault(subject, 0L)));
+        }
+
+        @Override
+        public boolean ignoresSizeLimit() {
+            return true;
         }
     }
 

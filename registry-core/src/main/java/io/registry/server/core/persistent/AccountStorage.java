@@ -24,6 +24,7 @@ import io.registry.server.core.persistent.AccountCommand.PutUser;
 import io.registry.server.core.persistent.AccountCommand.RecordTokenUse;
 import io.registry.server.core.persistent.AccountCommand.RemoveUser;
 import io.registry.server.core.persistent.AccountCommand.Revoke;
+import io.registry.server.core.persistent.AccountCommand.RevokeJwts;
 import io.registry.server.core.persistent.AccountCommand.RevokeToken;
 import io.registry.server.core.persistent.AccountCommand.RotateKeys;
 import io.registry.server.core.persistent.AccountCommand.UnbindRole;
@@ -75,12 +76,26 @@ public final class AccountStorage {
             .inMap(
                     state -> state.accounts().tokens(),
                     (state, tokens) -> state.accounts = state.accounts.withTokens(tokens))
-            .sized((id, token) -> object(id, token.user(), token.name(), token.hash()))
+            .sized((id, token) -> object(id, token.user(), token.name(), token.hash(), token.creator()))
             .restoredBy((id, token) -> Stream.of(new CreateToken(token)))
             .replacesIf((saved, present) -> saved.hash().equals(present.hash()))
             .verifiedAs(
                     (id, token) -> "token of " + token.user(),
                     (saved, present) -> present != null && saved.hash().equals(present.hash()));
+
+    static final RecordKind<String, Long> REVOKED_JWTS = RecordKind.encoded(
+                    ContentCase.REVOKED_JWTS,
+                    in -> Map.entry(
+                            in.getRevokedJwts().getSubject(),
+                            in.getRevokedJwts().getIssuedUntilMillis()),
+                    (out, subject, until) ->
+                            out.getRevokedJwtsBuilder().setSubject(subject).setIssuedUntilMillis(until))
+            .inMap(
+                    state -> state.accounts().revokedJwts(),
+                    (state, revoked) -> state.accounts = state.accounts.withRevokedJwts(revoked))
+            .sized((subject, until) -> object(subject))
+            .restoredBy((subject, until) -> Stream.of(new RevokeJwts(subject, until)))
+            .verifiedAs((subject, until) -> "revoked JWTs of " + subject);
 
     /** By role. */
     static final RecordKind<String, Permission> PERMISSIONS = RecordKind.encoded(
@@ -176,6 +191,12 @@ public final class AccountStorage {
             command(RevokeToken.class, CommandCase.REVOKE_TOKEN, FeatureLevel.ACCOUNTS)
                     .written((revoke, out) -> out.getRevokeTokenBuilder().setId(revoke.id()))
                     .read(in -> new RevokeToken(in.getRevokeToken().getId())),
+            command(RevokeJwts.class, CommandCase.REVOKE_JWTS, FeatureLevel.VERSION_1_1)
+                    .written((revoke, out) -> out.getRevokeJwtsBuilder()
+                            .setSubject(revoke.subject())
+                            .setIssuedUntilMillis(revoke.issuedUntilMillis()))
+                    .read(in -> new RevokeJwts(
+                            in.getRevokeJwts().getSubject(), in.getRevokeJwts().getIssuedUntilMillis())),
             command(RecordTokenUse.class, CommandCase.RECORD_TOKEN_USE, FeatureLevel.ACCOUNTS)
                     .written((used, out) -> {
                         var message = out.getRecordTokenUseBuilder();
@@ -202,7 +223,9 @@ public final class AccountStorage {
         }
         long bytes = object(user.name(), user.passwordHash()) + texts(user.roles()) + texts(user.groupRoles());
         Account.External external = user.external();
-        return external == null ? bytes : bytes + OBJECT + text(external.source()) + text(external.id());
+        return external == null
+                ? bytes
+                : bytes + OBJECT + text(external.source()) + text(external.id()) + texts(external.groups());
     }
 
     private static Stream<PersistentCommand> commands(String name, Account user) {
@@ -246,11 +269,18 @@ public final class AccountStorage {
                 .setSource(external.source())
                 .setId(external.id())
                 .addAllGroupRoles(external.groupRoles())
+                .addAllGroups(external.groups())
+                .setConfirmedMillis(external.confirmedMillis())
                 .build();
     }
 
     private static Account.External fromMessage(PersistentProto.External external) {
-        return new Account.External(external.getSource(), external.getId(), external.getGroupRolesList());
+        return new Account.External(
+                external.getSource(),
+                external.getId(),
+                external.getGroupRolesList(),
+                external.getGroupsList(),
+                external.getConfirmedMillis());
     }
 
     private static PersistentProto.ApiToken toMessage(ApiToken token) {
@@ -263,6 +293,7 @@ public final class AccountStorage {
                 .setCreatedAtMillis(token.createdAtMillis())
                 .setExpiresAtMillis(token.expiresAtMillis())
                 .setLastUsedMillis(token.lastUsedMillis())
+                .setCreator(token.creator())
                 .build();
     }
 
@@ -275,7 +306,8 @@ public final class AccountStorage {
                 token.getReadOnly(),
                 token.getCreatedAtMillis(),
                 token.getExpiresAtMillis(),
-                token.getLastUsedMillis());
+                token.getLastUsedMillis(),
+                token.getCreator());
     }
 
     private static PersistentProto.Permission toMessage(Permission permission) {

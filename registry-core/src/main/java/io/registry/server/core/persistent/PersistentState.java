@@ -178,7 +178,8 @@ public record PersistentState(
                 ConfigStorage.HISTORY_MARKS,
                 AdminStorage.IMPORT_MARKS,
                 TrafficStorage.ZONES,
-                TrafficStorage.RULES);
+                TrafficStorage.RULES,
+                AccountStorage.REVOKED_JWTS);
     }
 
     /** Returns all records, in the order of a snapshot. */

@@ -136,7 +136,7 @@ class PersistentFormatTest {
     private static final List<PersistentCommand> ACCOUNTS = List.of(
             new AccountCommand.PutExternalUser("ldap/a", "!b", new Account.External("ldap", "c", List.of("d"))),
             new AccountCommand.DefineRole("e"),
-            new AccountCommand.CreateToken(new ApiToken("f", "ldap/a", "g", "h", true, 1, 2, 3)),
+            new AccountCommand.CreateToken(new ApiToken("f", "ldap/a", "g", "h", true, 1, 2, 3, "")),
             new AccountCommand.RecordTokenUse(List.of(new ApiToken.Use("f", 4))),
             new AccountCommand.RevokeToken("i"),
             new AccountCommand.DeleteRole("j"),
@@ -161,8 +161,11 @@ class PersistentFormatTest {
             new TrafficCommand.RemoveZone("west"),
             new TrafficCommand.RemoveTrafficRule(SERVICE));
 
+    private static final PersistentCommand REVOKE_JWTS = new AccountCommand.RevokeJwts("m", 5);
+
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC).flatMap(List::stream);
+        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, List.of(REVOKE_JWTS))
+                .flatMap(List::stream);
     }
 
     @Test
@@ -187,7 +190,7 @@ class PersistentFormatTest {
                 "CreateToken DefineRole DeleteRole DeleteUser DemoteUser PutExternalUser RecordTokenUse RevokeToken",
                 "PromoteGray PublishGray RestoreGray StopGray",
                 "PutTrafficRule PutZone RemoveTrafficRule RemoveZone",
-                "DescribeConfig");
+                "DescribeConfig RevokeJwts");
 
         assertThat(samples())
                 .allSatisfy(command -> assertThat(
@@ -205,9 +208,14 @@ class PersistentFormatTest {
         assertThat(List.of(
                         new ConfigCommand.PutConfig(CONFIG, described, null),
                         new ConfigCommand.DeleteConfigIf(CONFIG, "b", explained),
-                        new ConfigCommand.RestoreVersion(gray)))
+                        new ConfigCommand.RestoreVersion(gray),
+                        new AccountCommand.CreateToken(new ApiToken("a", "b", "c", "d", true, 1, 2, 3, "e")),
+                        new AccountCommand.PutExternalUser(
+                                "a", "b", new Account.External("c", "d", List.of(), List.of("e"), 0)),
+                        new AccountCommand.PutExternalUser(
+                                "a", "b", new Account.External("c", "d", List.of(), List.of(), 1))))
                 .extracting(PersistentCommand::featureLevel)
-                .containsExactly(3, 7, 9);
+                .containsExactly(3, 7, 9, 11, 11, 11);
     }
 
     @Test
@@ -225,7 +233,9 @@ class PersistentFormatTest {
     @Test
     void aSnapshotHasEveryRecordOfTheSchemaInItsOrder() throws IOException {
         PersistentStore store = new PersistentStore();
-        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC).flatMap(List::stream).forEach(store::apply);
+        Stream.of(GRAY, WRITES, ACCOUNTS, TRAFFIC, List.of(REVOKE_JWTS))
+                .flatMap(List::stream)
+                .forEach(store::apply);
         store.apply(MARK);
         store.apply(new TrafficCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 80)), 21)));
         store.apply(new ConfigCommand.RestoreGray(
@@ -244,7 +254,7 @@ class PersistentFormatTest {
         assertThat(fields)
                 .contains(ContentCase.values())
                 .extracting(ContentCase::getNumber)
-                .startsWith(1, 2, 3, 4, 4, 4, 12, 12, 13, 5, 6, 6, 7, 14, 15, 14, 8, 9, 9, 9, 10, 11, 16, 17);
+                .startsWith(1, 2, 3, 4, 4, 4, 12, 12, 13, 5, 6, 6, 7, 14, 15, 14, 8, 9, 9, 9, 10, 11, 16, 17, 18);
         PersistentStore loaded = new PersistentStore();
         loaded.restore(StateCodec.read(new ByteArrayInputStream(out.toByteArray())));
         assertThat(loaded.state()).isEqualTo(store.state());

@@ -6,14 +6,22 @@ import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Logins;
 import io.registry.server.auth.Secrets;
+import io.registry.server.auth.SourceWatch;
 import io.registry.server.auth.TokenOperator;
 import io.registry.server.auth.Tokens;
+import io.registry.server.auth.UserDeletion;
+import io.registry.server.core.member.Problem;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
 import io.registry.server.metrics.Meters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** The HTTP calls of logins, users, API tokens, roles and permissions. */
+/** The HTTP calls of logins, users, API tokens, roles and permissions, and the probes of login sources. */
 public final class AccountFeature implements Feature {
 
     private final NodeContext node;
@@ -25,6 +33,8 @@ public final class AccountFeature implements Feature {
     private final Tokens tokens;
     private final Secrets secrets;
     private final DenialReport denials;
+    private final UserDeletion deletion;
+    private final List<CompletableFuture<?>> firstProbes = new ArrayList<>();
 
     public AccountFeature(
             NodeContext node,
@@ -45,15 +55,36 @@ public final class AccountFeature implements Feature {
         this.tokens = tokens;
         this.secrets = secrets;
         this.denials = denials;
+        this.deletion = new UserDeletion(node.log(), node.members(), accounts, external);
     }
 
     @Override
     public void routes(Routes routes) {
         new LoginRoutes(logins, external, tokens, node.policy(), node.readiness()).addTo(routes);
-        new AccountRoutes(accounts, node.policy(), secrets, tokens, node.clock()::wallMillis).addTo(routes);
+        new AccountRoutes(accounts, deletion, node.policy(), secrets, tokens, node.clock()::wallMillis).addTo(routes);
         new RightsRoutes(accounts, externalUsers, node.policy()).addTo(routes);
         new TokenRoutes(apiTokens, node.policy(), node.clock()::wallMillis).addTo(routes);
         new AccessReportRoutes(denials).addTo(routes);
+    }
+
+    @Override
+    public void start() {
+        for (SourceWatch watch : external.watches()) {
+            firstProbes.add(watch.start(node.threads()
+                            .scheduler("registry-" + watch.source().name() + "-probe", 1))
+                    .completeOnTimeout(null, SourceWatch.SILENCE.toMillis(), TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /** A member that starts during an outage must know of it before the first client comes. */
+    @Override
+    public void beforeServing() {
+        firstProbes.forEach(CompletableFuture::join);
+    }
+
+    @Override
+    public void problems(Consumer<Problem> found) {
+        external.watches().forEach(watch -> watch.problems(found));
     }
 
     @Override
@@ -65,5 +96,12 @@ public final class AccountFeature implements Feature {
     public void meters(Meters meters) {
         meters.counter("registry.access.refused", node.policy()::refused);
         meters.counter("registry.access.reported", denials::count);
+        for (SourceWatch watch : external.watches()) {
+            meters.gauge(
+                    "registry.access.source.up",
+                    () -> watch.isDown() ? 0 : 1,
+                    "source",
+                    watch.source().name());
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.Glob;
 import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
+import io.registry.server.auth.UserDeletion;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.model.account.SigningKey;
@@ -117,14 +118,21 @@ final class AccountRoutes {
     }
 
     private final AccountOperator accounts;
+    private final UserDeletion deletion;
     private final AccessPolicy policy;
     private final Secrets secrets;
     private final Tokens tokens;
     private final LongSupplier wallMillis;
 
     AccountRoutes(
-            AccountOperator accounts, AccessPolicy policy, Secrets secrets, Tokens tokens, LongSupplier wallMillis) {
+            AccountOperator accounts,
+            UserDeletion deletion,
+            AccessPolicy policy,
+            Secrets secrets,
+            Tokens tokens,
+            LongSupplier wallMillis) {
         this.accounts = accounts;
+        this.deletion = deletion;
         this.policy = policy;
         this.secrets = secrets;
         this.tokens = tokens;
@@ -234,8 +242,9 @@ final class AccountRoutes {
     }
 
     private String delete(HttpCall call) {
-        call.await(accounts.delete(call.params().get(USER)));
-        return "delete user ok!";
+        String name = call.params().get(USER);
+        call.await(deletion.catchUp());
+        return ("delete user ok! " + String.join(" ", call.await(deletion.delete(name)))).strip();
     }
 
     private Operation bindOperation(Version version) {

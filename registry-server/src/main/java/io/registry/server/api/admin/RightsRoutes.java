@@ -92,11 +92,12 @@ final class RightsRoutes {
 
     private Response rights(HttpCall call) {
         String name = policy.managedUser(call.caller(), call.params().get(USER));
-        Account user = accounts.accounts().user(name);
-        if (user == null) {
+        Account stored = accounts.accounts().user(name);
+        if (stored == null) {
             throw new RegistryException(
                     ErrorCode.NOT_FOUND, "username: " + UntrustedText.truncate(name) + " (expected: an existing user)");
         }
+        Account user = policy.sources().mapped(stored);
         return RecordJson.success(new UserRights(
                 AccountRow.of(user),
                 accounts.accounts().permissions().stream()
@@ -114,6 +115,7 @@ final class RightsRoutes {
         String part = call.params().get(PART);
         String role = call.params().get(OF_ROLE);
         List<Account> found = accounts.accounts().users().values().stream()
+                .map(policy.sources()::mapped)
                 .filter(user -> user.name().contains(part) && (role == null || user.hasRole(role)))
                 .toList();
         return RecordJson.success(PageBody.rows(call.params().get(PAGING).of(found), AccountRow::of));
@@ -165,6 +167,7 @@ final class RightsRoutes {
     private Response roles(HttpCall call) {
         String part = call.params().get(PART);
         Map<String, Long> users = accounts.accounts().users().values().stream()
+                .map(policy.sources()::mapped)
                 .flatMap(user -> user.allRoles().stream())
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
         Map<String, Long> permissions = accounts.accounts().permissions().stream()

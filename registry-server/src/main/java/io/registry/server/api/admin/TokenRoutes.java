@@ -44,7 +44,7 @@ final class TokenRoutes {
             List.of(USER.name(), NAME.name(), READ_ONLY.name(), Expiry.AFTER.name(), Expiry.AT.name(), "accessToken");
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
-    /** Only the response to its creation has the token. A time of 0 means never. */
+    /** Only the response to its creation has the token. A time of 0 means never. An older token has no creator. */
     record TokenRow(
             @Nullable String token,
             String id,
@@ -54,7 +54,8 @@ final class TokenRoutes {
             long createdAtMillis,
             long expiresAtMillis,
             long lastUsedMillis,
-            boolean expired) {}
+            boolean expired,
+            @Nullable String creator) {}
 
     private final TokenOperator tokens;
     private final AccessPolicy policy;
@@ -95,7 +96,11 @@ final class TokenRoutes {
                 });
         String user = policy.managedUser(call.caller(), params.get(USER));
         TokenOperator.Created created = call.await(tokens.create(
-                user, params.get(NEW_NAME), params.get(READ_ONLY), Expiry.read(params, wallMillis.getAsLong())));
+                call.caller().name(),
+                user,
+                params.get(NEW_NAME),
+                params.get(READ_ONLY),
+                Expiry.read(params, wallMillis.getAsLong())));
         return RecordJson.success(row(created.token(), created.text()));
     }
 
@@ -162,6 +167,7 @@ final class TokenRoutes {
                 token.createdAtMillis(),
                 token.expiresAtMillis(),
                 tokens.lastUsedMillis(token),
-                token.isExpired(wallMillis.getAsLong()));
+                token.isExpired(wallMillis.getAsLong()),
+                token.creator().isEmpty() ? null : token.creator());
     }
 }

@@ -15,13 +15,13 @@ import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
+import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.LogCapture;
-import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestDirectory;
@@ -68,7 +68,7 @@ class CompanyLoginTest {
                                 directory.port(),
                                 "--registry.access.mode=required",
                                 "--registry.access.oidc.groups-claim=groups,realm_access.roles",
-                                "--registry.access.group-roles=ops=ROLE_ADMIN,dev=apps")));
+                                "--registry.access.group-roles=ops=ROLE_ADMIN,dev=apps,qa=testers,\"CN=qa, OU=groups, DC=example, DC=org\"=leads,/sales/ops=sellers")));
         at = new SignIns(cluster.node(0));
         admin = cluster.node(0).http();
         Await.until(
@@ -159,6 +159,92 @@ class CompanyLoginTest {
     }
 
     @Test
+    void aMappingNamesOneGroup() throws Exception {
+        directory.add("cn=qa,ou=groups", "member", directory.person("ida", "ops"));
+        String other = directory.person("jan");
+        directory.add("ou=mail,ou=groups");
+        directory.add("cn=/sales/ops,ou=groups", "member", other);
+        directory.add("ou=odd,ou=groups");
+        directory.add("cn=opſ,ou=odd,ou=groups", "member", other);
+        directory.add("cn=QA,ou=mail,ou=groups", "member", other, "groupType", "-2147483646");
+        directory.add("cn=Ops,ou=mail,ou=groups", "member", other, "groupType", "2");
+        directory.add("cn=cn\\=qa\\,ou\\=groups\\,dc\\=example\\,dc\\=org,ou=groups", "member", other);
+
+        assertThat(roles(at.byDirectory("ida"))).isEqualTo("[\"ROLE_ADMIN\",\"leads\"]");
+        assertThat(roles(at.byDirectory("jan"))).isEqualTo("[]");
+        assertThat(roles(byProvider("8", "jan", "/sales/ops"))).isEqualTo("[\"sellers\"]");
+        awaitText("/v3/admin/core/state/problems", "The name qa gives no role");
+        awaitText("/v3/admin/core/state/problems", "it is a distribution list");
+        awaitText("/v3/admin/core/ops/flight?limit=1000", "roles=[sellers] groups=[/sales/ops]");
+    }
+
+    private String roles(JsonNode login) {
+        return json(at.as(token(login), "GET", "/v3/auth/account"))
+                .at("/data/account/groupRoles")
+                .toString();
+    }
+
+    private void awaitText(String path, String text) {
+        Await.until(text, SOON, () -> admin.get(path).ok().contains(text));
+    }
+
+    @Test
+    void aRepeatedWrongPasswordCostsTheClusterOneBindUntilItBecomesRight() throws Exception {
+        String dn = directory.person("kai");
+        for (String spelling : List.of("kai", "Kai", "ldap/kai")) {
+            cluster.nodes().forEach(node -> assertAnswer(new SignIns(node).login(spelling, "hush-next"), 403, ""));
+        }
+        assertThat(directory.binds(dn)).isOne();
+        at.byDirectory("kai");
+
+        directory.server().modify(dn, new Modification(ModificationType.REPLACE, "userPassword", "hush-next"));
+
+        assertAnswer(at.login("KAI", "hush-next"), 200, "");
+    }
+
+    @Test
+    void aDeletionWorksOrFailsAndNamesWhatRemains() throws Exception {
+        String dn = directory.person("lea", "ops");
+        String login = token(at.byDirectory("lea"));
+        byProvider("9", "lea");
+        assertAnswer(at.as(login, "POST", "/v3/auth/token?username=nacos&name=deploy"), 200, "");
+        directory.server().modifyDN(dn, "uid=married", true);
+
+        for (String spelling : List.of("Lea", "lea@example.org", "CORP\\lea", "married")) {
+            assertAnswer(delete(spelling), 400, "such as ldap/lea");
+        }
+        assertAnswer(delete("ldap/lae"), 400, "nobody was deleted");
+        assertAnswer(delete("nobody"), 200, "\"delete user ok!\"");
+        assertAnswer(at.list(login), 200, "");
+
+        assertAnswer(delete("ldap/Lea"), 200, "remain: deploy of nacos. Users with a similar name remain: oidc/lea.");
+        assertAnswer(at.list(login), 403, "");
+        assertThat(admin.get("/v3/auth/token/list").ok()).contains("\"creator\":\"ldap/lea\"");
+    }
+
+    private Response delete(String user) {
+        return admin.delete("/v3/auth/user", "username", user);
+    }
+
+    @Test
+    void aDeletionOnAnyMemberEndsPresentJwtsAndTheirConnections() throws Exception {
+        long now = Instant.now().getEpochSecond();
+        String present = provider.jwt(provider.claims("robot", "dev").claim("iat", now));
+        try (NamingClient client = NamingClient.on(cluster.node(0).port())) {
+            subscribe(client, present);
+
+            cluster.node(1)
+                    .http()
+                    .delete("/v3/auth/user", "username", "oidc/robot")
+                    .ok();
+
+            Await.until("the connection ends", SOON, () -> client.connection().ended());
+        }
+        assertAnswer(at.list(present), 403, "has been deleted");
+        assertAnswer(at.list(provider.jwt(provider.claims("robot", "dev").claim("iat", now + 300))), 200, "");
+    }
+
+    @Test
     void theLdapTestNamesEachStepAndStoresNobody() throws Exception {
         directory.person("dora", "dev");
 
@@ -168,7 +254,8 @@ class CompanyLoginTest {
         assertThat(report.path("ok").asBoolean()).isTrue();
         assertThat(report.findValuesAsString("step"))
                 .containsExactly("connect", "bind", "base", "user", "groups", "roles", "password");
-        assertThat(report.findValuesAsString("detail")).contains("Dev", "apps");
+        assertThat(report.findValuesAsString("detail"))
+                .contains("cn=Dev,ou=groups," + TestDirectory.BASE + "; Dev", "apps");
         assertThat(admin.get("/v3/auth/account/list").ok()).doesNotContain("dora");
         assertAnswer(
                 admin.body(Http.FORM, "username=dora&password=hush").post("/v3/auth/ldap/test"),
@@ -310,12 +397,7 @@ class CompanyLoginTest {
         for (String token : refused) {
             assertAnswer(at.list(token), 403, "");
             assertThat(at.registerByEureka(token).statusCode()).isIn(401, 403);
-            // While the keys are loaded again, gRPC asks for a retry.
-            Await.until("gRPC refuses", SOON, () -> {
-                Message answer = at.register(token);
-                assertThat(answer.resultCode()).isNotEqualTo(200);
-                return answer.errorCode() == 403;
-            });
+            assertThat(at.register(token).errorCode()).isEqualTo(403);
         }
         assertAnswer(
                 at.send(
@@ -362,6 +444,8 @@ class CompanyLoginTest {
 
         provider.replace("jwks", new JWKSet(next).toString());
 
+        // No other test makes this member load keys, so it is not in the pause after a load.
+        assertThat(new SignIns(cluster.node(1)).register(rotated).resultCode()).isEqualTo(200);
         Await.until("the new key works", SOON, () -> at.register(rotated).resultCode() == 200);
         int loads = provider.requests("jwks").size();
         for (int i = 0; i < 50; i++) {
@@ -377,7 +461,11 @@ class CompanyLoginTest {
         assertAnswer(at.list(expiring), 200, "");
         Await.until("it expires", SOON, () -> at.list(expiring).body().contains("Expired JWT"));
         provider.restore();
-        Await.until("the first key works again", SOON, () -> at.list(old).statusCode() == 200);
+        Await.until(
+                "the first key works again",
+                SOON,
+                () -> at.list(old).statusCode() == 200
+                        && new SignIns(cluster.node(1)).list(old).statusCode() == 200);
     }
 
     @Test

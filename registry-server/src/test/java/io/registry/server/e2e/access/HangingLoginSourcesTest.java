@@ -12,7 +12,9 @@ import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,6 +91,53 @@ class HangingLoginSourcesTest {
                 assertAnswer(at.as(jwt, "GET", "/v3/auth/user/list"), 503, "timed out");
                 assertAnswer(at.list(jwt), 200, "");
             }
+        }
+    }
+
+    @Test
+    void anExpiredJwtServesItsClientThroughAnOutageAndARestartUntilItsUserIsDeleted() throws Exception {
+        try (TestProvider provider = new TestProvider();
+                TestServer server = TestServer.start(provider.options(
+                        SignIns.CONSOLE,
+                        "--registry.access.mode=required",
+                        "--registry.access.group-roles=ops=ROLE_ADMIN",
+                        "--registry.access.external-session-life=10s"))) {
+            SignIns at = new SignIns(server);
+            Await.until(
+                    "the keys are saved",
+                    SOON,
+                    () -> Files.exists(server.dataDirectory().resolve("oidc-last-contact")));
+            provider.network().silence();
+            Await.until(
+                    "the outage is a problem",
+                    SOON,
+                    () -> server.http()
+                            .get("/v3/admin/core/state/problems")
+                            .ok()
+                            .contains("login-source-down"));
+            assertThat(server.http().get("/actuator/prometheus").ok())
+                    .contains("registry_access_source_up{source=\"oidc\"} 0.0");
+            // The allowance for clocks has just ended.
+            long expiry = Instant.now().getEpochSecond() - 30;
+            String jwt = provider.jwt(provider.claims("app", "ops").claim("exp", expiry));
+            assertThat(at.register(jwt).resultCode()).isEqualTo(200);
+
+            server.stop();
+            server.restart();
+
+            assertThat(at.register(jwt).resultCode()).isEqualTo(200);
+            assertAnswer(at.as(jwt, "GET", "/v3/auth/user/list"), 403, "Expired JWT");
+            assertAnswer(
+                    at.list(provider.jwt(provider.claims("app", "ops").claim("exp", expiry - 600))),
+                    403,
+                    "Expired JWT");
+            assertAnswer(
+                    at.list(provider.jwt(
+                            provider.claims("app", "ops").claim("exp", expiry).audience("other"))),
+                    403,
+                    "aud");
+            server.http().delete("/v3/auth/user", "username", "oidc/app").ok();
+            assertAnswer(at.list(jwt), 403, "has been deleted");
         }
     }
 

@@ -33,10 +33,18 @@ public record Account(
      *
      * @param id never changes at the source; empty for an imported user who has not logged in yet
      * @param groupRoles what the user's groups gave at the last login, sorted
+     * @param groups those that gave the roles, sorted; empty if not known
+     * @param confirmedMillis the time of the last login that was stored; 0 if not known
      */
-    public record External(String source, String id, List<String> groupRoles) {
+    public record External(
+            String source, String id, List<String> groupRoles, List<String> groups, long confirmedMillis) {
         public External {
             groupRoles = List.copyOf(new TreeSet<>(groupRoles));
+            groups = List.copyOf(new TreeSet<>(groups));
+        }
+
+        public External(String source, String id, List<String> groupRoles) {
+            this(source, id, groupRoles, List.of(), 0);
         }
     }
 
@@ -73,11 +81,27 @@ public record Account(
 
     /** Removes a role, however it was given. */
     Account without(String role) {
-        return new Account(
-                name,
-                passwordHash,
-                except(roles, role),
-                external == null ? null : new External(external.source(), external.id(), except(groupRoles(), role)));
+        return withRoles(except(roles, role)).withoutGroupRole(role);
+    }
+
+    public Account withoutGroupRole(String role) {
+        return withGroupRoles(except(groupRoles(), role));
+    }
+
+    /** Has no effect on a local user. */
+    public Account withGroupRoles(List<String> newRoles) {
+        return external == null
+                ? this
+                : new Account(
+                        name,
+                        passwordHash,
+                        roles,
+                        new External(
+                                external.source(),
+                                external.id(),
+                                newRoles,
+                                external.groups(),
+                                external.confirmedMillis()));
     }
 
     static List<String> except(List<String> roles, String role) {

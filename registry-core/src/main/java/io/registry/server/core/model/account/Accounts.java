@@ -16,16 +16,18 @@ import org.pcollections.TreePSet;
  * @param keys by id
  * @param definedRoles those that outlive their users
  * @param tokens by id
+ * @param revokedJwts when each user of the OpenID provider was last deleted, by their id
  */
 public record Accounts(
         TreePMap<String, Account> users,
         TreePSet<Permission> permissions,
         TreePMap<String, SigningKey> keys,
         TreePSet<String> definedRoles,
-        TreePMap<String, ApiToken> tokens) {
+        TreePMap<String, ApiToken> tokens,
+        TreePMap<String, Long> revokedJwts) {
 
-    public static final Accounts NONE =
-            new Accounts(TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty());
+    public static final Accounts NONE = new Accounts(
+            TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), TreePMap.empty());
 
     public @Nullable Account user(String name) {
         return users.get(name);
@@ -45,7 +47,16 @@ public record Accounts(
     /** Returns whether no user or permission has changed between two states. Compares references, which is quick. */
     @SuppressWarnings("ReferenceEquality")
     public boolean hasRightsOf(Accounts other) {
-        return users == other.users && permissions == other.permissions;
+        return users == other.users && permissions == other.permissions && revokedJwts == other.revokedJwts;
+    }
+
+    public boolean isJwtRevoked(String subject, long issuedMillis) {
+        Long until = revokedJwts.get(subject);
+        return until != null && issuedMillis <= until;
+    }
+
+    public Accounts withRevokedJwts(TreePMap<String, Long> revoked) {
+        return new Accounts(users, permissions, keys, definedRoles, tokens, revoked);
     }
 
     /** Scans the users for the one with this id at a source. */
@@ -125,7 +136,8 @@ public record Accounts(
                                 definedRoles,
                                 tokens.minusAll(tokensOf(name).stream()
                                         .map(ApiToken::id)
-                                        .toList()))
+                                        .toList()),
+                                revokedJwts)
                         .withoutUnusedRoles(user.roles());
     }
 
@@ -148,12 +160,12 @@ public record Accounts(
     }
 
     public Accounts withDefinedRole(String role) {
-        return new Accounts(users, permissions, keys, definedRoles.plus(role), tokens);
+        return new Accounts(users, permissions, keys, definedRoles.plus(role), tokens, revokedJwts);
     }
 
     /** Removes a role with its permissions, and takes it from all users. */
     public Accounts withoutRole(String role) {
-        Accounts left = new Accounts(users, permissions, keys, definedRoles.minus(role), tokens);
+        Accounts left = new Accounts(users, permissions, keys, definedRoles.minus(role), tokens, revokedJwts);
         for (Account user : users.values()) {
             if (user.hasRole(role)) {
                 left = left.withUser(user.without(role));
@@ -201,15 +213,15 @@ public record Accounts(
     }
 
     public Accounts withKeys(TreePMap<String, SigningKey> newKeys) {
-        return new Accounts(users, permissions, newKeys, definedRoles, tokens);
+        return new Accounts(users, permissions, newKeys, definedRoles, tokens, revokedJwts);
     }
 
     public Accounts withPermissions(TreePSet<Permission> newPermissions) {
-        return new Accounts(users, newPermissions, keys, definedRoles, tokens);
+        return new Accounts(users, newPermissions, keys, definedRoles, tokens, revokedJwts);
     }
 
     public Accounts withTokens(TreePMap<String, ApiToken> newTokens) {
-        return new Accounts(users, permissions, keys, definedRoles, newTokens);
+        return new Accounts(users, permissions, keys, definedRoles, newTokens, revokedJwts);
     }
 
     public Accounts withUser(Account user) {
@@ -217,6 +229,6 @@ public record Accounts(
     }
 
     public Accounts withUsers(TreePMap<String, Account> newUsers) {
-        return new Accounts(newUsers, permissions, keys, definedRoles, tokens);
+        return new Accounts(newUsers, permissions, keys, definedRoles, tokens, revokedJwts);
     }
 }

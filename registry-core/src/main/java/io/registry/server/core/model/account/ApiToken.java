@@ -6,6 +6,7 @@ package io.registry.server.core.model.account;
  * @param id the public part of the token
  * @param name unique among the user's tokens
  * @param hash of the whole token, which is stored nowhere
+ * @param creator the user who made it; empty if not known
  */
 public record ApiToken(
         String id,
@@ -15,7 +16,8 @@ public record ApiToken(
         boolean readOnly,
         long createdAtMillis,
         long expiresAtMillis,
-        long lastUsedMillis) {
+        long lastUsedMillis,
+        String creator) {
 
     public static final int NAME_MAX = 64;
 
@@ -27,7 +29,15 @@ public record ApiToken(
 
     public ApiToken usedAt(long millis) {
         return new ApiToken(
-                id, user, name, hash, readOnly, createdAtMillis, expiresAtMillis, Math.max(lastUsedMillis, millis));
+                id,
+                user,
+                name,
+                hash,
+                readOnly,
+                createdAtMillis,
+                expiresAtMillis,
+                Math.max(lastUsedMillis, millis),
+                creator);
     }
 
     @Override

@@ -1,0 +1,172 @@
+package io.registry.server.auth;
+
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.member.Members;
+import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.account.Accounts;
+import io.registry.server.core.persistent.AccountCommand;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.PersistentLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a user with their JWTs, and says what is left of them. It never guesses: a name that only resembles a user's is
+ * refused. The bearer of a JWT may have no account, so the members are asked whom they have seen.
+ *
+ * <p><b>Threading</b>: thread-safe; blocks. <b>Errors</b>: as in {@link AccountOperator}.
+ */
+public final class UserDeletion {
+
+    private static final String PROVIDER = "oidc";
+    private static final Pattern PREFIX = Pattern.compile("(?i)^(ldap|oidc)/");
+
+    /** A domain before or after a name, and the suffix of a name that was taken. */
+    private static final Pattern AFFIXES = Pattern.compile("^.*\\\\|[@~].*");
+
+    private static final int NAMED_MAX = 100;
+
+    record Query(String stem) {}
+
+    record Bearer(String name, String id) {}
+
+    record Bearers(List<Bearer> found) {}
+
+    private static final PeerCall<Query, Bearers> BEARERS = PeerCall.json("auth.bearers", Query.class, Bearers.class);
+
+    private final PersistentLog log;
+    private final Members members;
+    private final AccountOperator accounts;
+    private final ExternalLogins external;
+
+    public UserDeletion(PersistentLog log, Members members, AccountOperator accounts, ExternalLogins external) {
+        this.log = log;
+        this.members = members;
+        this.accounts = accounts;
+        this.external = external;
+        members.handle(
+                BEARERS,
+                query -> new Bearers(external.subjects()
+                        .filter(each -> !accounts.accounts().isJwtRevoked(each.id(), each.issuedMillis()))
+                        .filter(each -> stem(each.name()).equals(query.stem())
+                                || stem(each.login()).equals(query.stem()))
+                        .map(each -> new Bearer(each.name(), each.id()))
+                        .toList()));
+    }
+
+    /** Must complete before {@link #delete}, which blocks and so cannot be a step of the log. */
+    public CompletionStage<@Nullable Void> catchUp() {
+        return log.catchUp();
+    }
+
+    /** Returns sentences on the access that remains. */
+    public CompletionStage<List<String>> delete(String typed) {
+        Accounts before = accounts.accounts();
+        boolean prefixed = PREFIX.matcher(typed).find();
+        String name = prefixed && before.user(typed) == null ? typed.toLowerCase(Locale.ROOT) : typed;
+        Account account = before.user(name);
+        Account.External stored = account == null ? null : account.external();
+        Set<String> subjects = new TreeSet<>();
+        Set<String> similar = similarAccounts(before, name);
+        if (stored != null && stored.source().equals(PROVIDER)) {
+            subjects.add(stored.id());
+        }
+        for (Bearer bearer : bearers(name)) {
+            if (bearer.name().equals(name)) {
+                subjects.add(bearer.id());
+            } else {
+                similar.add(bearer.name());
+            }
+        }
+        if (account == null && subjects.isEmpty()) {
+            if (!prefixed && similar.isEmpty()) {
+                directoryAccount(before, typed).ifPresent(similar::add);
+            }
+            // Like Nacos, the deletion of an unknown local user succeeds.
+            if (prefixed || !similar.isEmpty()) {
+                throw AccountOperator.invalid(
+                        "username: " + UntrustedText.truncate(typed) + " (expected: the name of a user"
+                                + (similar.isEmpty()
+                                        ? ", as the list of users or the audit log has it"
+                                        : ", such as " + list(similar))
+                                + "); nobody was deleted");
+            }
+        }
+        List<String> notes = leftovers(before, name, similar);
+        if (account != null && !subjects.isEmpty() && log.featureLevel() < FeatureLevel.VERSION_1_1) {
+            subjects.clear();
+            notes.add("Their JWTs work until they expire, because the upgrade is not finalized.");
+        }
+        // The account goes last, so that a deletion that has failed can be repeated.
+        return CompletableFuture.allOf(subjects.stream()
+                        .map(id -> log.propose(new AccountCommand.RevokeJwts(id, external.nowMillis()))
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenCompose(revoked -> accounts.delete(name))
+                .thenApply(deleted -> notes);
+    }
+
+    private static String stem(String name) {
+        return ExternalPasswords.fold(
+                AFFIXES.matcher(PREFIX.matcher(name).replaceFirst("")).replaceAll(""));
+    }
+
+    private static Set<String> similarAccounts(Accounts all, String name) {
+        String stem = stem(name);
+        return all.users().values().stream()
+                .filter(user -> user.external() != null)
+                .map(Account::name)
+                .filter(each -> !each.equals(name) && stem(each).equals(stem))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A member that does not answer adds nobody, so a bearer whom only it knows is refused as unknown. */
+    private List<Bearer> bearers(String name) {
+        if (external.watches().stream().noneMatch(watch -> watch.source().takesTokens())) {
+            return List.of();
+        }
+        return members.askAll(BEARERS, new Query(stem(name))).join().stream()
+                .flatMap(result -> result.value() == null ? Stream.empty() : result.value().found().stream())
+                .toList();
+    }
+
+    /** Only the directory knows a changed name, or another attribute that its filter takes. */
+    private Optional<String> directoryAccount(Accounts all, String typed) {
+        return Optional.ofNullable(external.passwordSource())
+                .flatMap(source -> Optional.ofNullable(source.idOf(typed)).map(id -> all.external(source.name(), id)))
+                .map(Account::name);
+    }
+
+    private static List<String> leftovers(Accounts all, String name, Set<String> similar) {
+        List<String> notes = new ArrayList<>();
+        List<String> tokens = all.tokens().values().stream()
+                .filter(token -> token.creator().equals(name) && !token.user().equals(name))
+                .map(token -> token.name() + " of " + token.user())
+                .sorted()
+                .toList();
+        if (!tokens.isEmpty()) {
+            notes.add("API tokens that they created for others remain: " + list(tokens) + ".");
+        }
+        if (!similar.isEmpty()) {
+            notes.add("Users with a similar name remain: " + list(similar) + ".");
+        }
+        return notes;
+    }
+
+    private static String list(Collection<String> names) {
+        return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_MAX ? " and others" : "");
+    }
+}
