@@ -1030,7 +1030,7 @@ class TransferTest {
                     entry,
                     "beta=true",
                     entry.replace("}", ",\"betaIps\":\"10.0.0.1\"}"),
-                    "tenant=uncreated&search",
+                    "group=&tenant=uncreated",
                     list));
             answers.put("search=blur", list);
 
@@ -1046,7 +1046,7 @@ class TransferTest {
         String entry = "{\"tenant\":\"embedded\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"text\"}";
         String list = "{\"totalCount\":1,\"pageItems\":[" + entry + "]}";
         try (Stub nacos =
-                openNacos(Map.of("show=all", entry, "beta=true", BETA_ERROR, "tenant=embedded&search", list))) {
+                openNacos(Map.of("show=all", entry, "beta=true", BETA_ERROR, "group=&tenant=embedded", list))) {
             assertThat(importing(nacos.address(), here.address(), "embedded", "")
                             .ends(0))
                     .contains(
@@ -1234,9 +1234,9 @@ class TransferTest {
                 entry,
                 "beta=true",
                 "{\"code\":200,\"data\":null}",
-                "tenant=tagged&search",
+                "group=&tenant=tagged",
                 page.formatted(entry),
-                "history?search",
+                "history?",
                 page.formatted("{\"id\":1,\"publishType\":\"gray\",\"grayName\":\"tag_blue\"}"),
                 "tag=blue",
                 "not JSON"))) {

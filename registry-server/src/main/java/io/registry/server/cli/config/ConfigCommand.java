@@ -5,6 +5,7 @@ import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.ConfigClient;
 import java.io.IOException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,13 +33,13 @@ abstract class ConfigCommand implements Subcommand {
     }
 
     final EntryStore store(Terminal terminal) throws UsageError, IOException {
-        return new EntryStore(server.connect(terminal), "");
+        return new EntryStore(new ConfigClient(server.connect(terminal)), "");
     }
 
     /** A change, or its review, must not fall back to the default server or namespace by accident. */
     final EntryStore storeToChange(Terminal terminal, String message) throws UsageError, IOException {
         server.refuseEmpty(terminal);
         namespace.refuseEmpty(terminal);
-        return new EntryStore(server.connect(terminal), message);
+        return new EntryStore(new ConfigClient(server.connect(terminal)), message);
     }
 }

@@ -5,6 +5,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
 import java.io.IOException;
@@ -127,9 +128,6 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
             params.putIfAbsent("type", typeOf(key));
         } else if (before.isEncrypted() && ConfigOperator.md5(text).equals(before.md5())) {
             params.put(Entry.DATA_KEY, before.field(Entry.DATA_KEY));
-        }
-        if (params.remove("appName", "")) {
-            params.put("clearAppName", "true");
         }
         return params;
     }

@@ -4,6 +4,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

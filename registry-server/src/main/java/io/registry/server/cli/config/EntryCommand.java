@@ -9,7 +9,8 @@ import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,7 +124,8 @@ public abstract class EntryCommand extends ConfigCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             ConfigKey key = key(terminal);
-            Entry entry = store(terminal).find(EntryStore.about("GET", EntryStore.PATH, key));
+            EntryStore store = store(terminal);
+            Entry entry = store.find(store.client().about("GET", ConfigClient.V3, key));
             return entry == null ? absent(terminal, key) : print(terminal, entry);
         }
     }
@@ -216,10 +218,11 @@ public abstract class EntryCommand extends ConfigCommand {
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            Call call = EntryStore.about("GET", "v3/admin/cs/history/list", key(terminal));
+            ConfigKey key = key(terminal);
+            ConfigClient client = store(terminal).client();
             format.print(
                     terminal,
-                    server.connect(terminal).list(call, row -> row, row -> row.path("id")),
+                    client.versions(client.place(key)).stream().map(Entry::json).toList(),
                     new Table()
                             .column("VERSION", "/id")
                             .timeColumn("TIME", "/modifyTime")
@@ -254,8 +257,7 @@ public abstract class EntryCommand extends ConfigCommand {
             ConfigKey key = key(terminal);
             EntryStore store = storeToChange(terminal, message.text);
             Entry before = store.read(key);
-            JsonNode past = store.server()
-                    .call(EntryStore.about("GET", "v3/admin/cs/history", key).with("nid", version));
+            JsonNode past = store.client().version(store.client().place(key), version);
             return reportEdit(terminal, store, key, store.rollBack(key, before, new Entry(past)), "rolled back");
         }
     }

@@ -7,12 +7,13 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -26,14 +27,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param message kept with each version; may be empty
  */
-record EntryStore(RemoteServer server, String message) {
-
-    static final String PATH = "v3/admin/cs/config";
-
-    private static final String GRAY = PATH + "/gray";
-
-    /** As the condition of a publication, only an absent entry passes it. */
-    private static final String NO_MD5 = "0".repeat(32);
+record EntryStore(ConfigClient client, String message) {
 
     /** The server itself waits for an election, so a few attempts are enough. */
     private static final int ATTEMPTS = 4;
@@ -44,35 +38,33 @@ record EntryStore(RemoteServer server, String message) {
         T get() throws RemoteException, InterruptedException;
     }
 
-    static Call about(String method, String path, ConfigKey key) {
-        return Call.of(method, path)
-                .with(Map.of("namespaceId", key.namespace(), "groupName", key.group(), "dataId", key.dataId()));
+    RemoteServer server() {
+        return client.server();
     }
 
     /** Returns the entries of a namespace by name, without their texts. */
     SortedMap<String, Entry> list(String namespace) throws RemoteException, InterruptedException {
-        Call call = Call.get(PATH + "/list")
-                .with(Map.of("namespaceId", namespace, "search", "accurate", "consistent", "true"));
+        Call call = client.listing(namespace).with("search", "accurate").with("consistent", true);
         SortedMap<String, Entry> entries = new TreeMap<>();
-        retrying(() -> server.list(call, Entry::new, Entry::name)).forEach(entry -> entries.put(entry.name(), entry));
+        retrying(() -> server().list(call, Entry::new, Entry::name)).forEach(entry -> entries.put(entry.name(), entry));
         return entries;
     }
 
     boolean hasEntries(String namespace) throws RemoteException, InterruptedException {
-        Call call = Call.get(PATH + "/list").with(Map.of("namespaceId", namespace, "pageNo", "1", "pageSize", "1"));
-        return server.call(call).path("totalCount").asInt(0) > 0;
+        Call call = client.listing(namespace).with("pageNo", 1).with("pageSize", 1);
+        return server().call(call).path("totalCount").asInt(0) > 0;
     }
 
     @Nullable
     Entry read(ConfigKey key) throws RemoteException, InterruptedException {
-        return find(about("GET", PATH, key).with("consistent", true));
+        return find(client.about("GET", ConfigClient.V3, key).with("consistent", true));
     }
 
     /** Returns null for an absent entry. The 404 of a proxy or a wrong path is an error. */
     @Nullable
     Entry find(Call call) throws RemoteException, InterruptedException {
         try {
-            JsonNode detail = retrying(() -> server.call(call));
+            JsonNode detail = retrying(() -> server().call(call));
             Json.required(detail, "content");
             return new Entry(detail);
         } catch (RemoteException e) {
@@ -86,11 +78,11 @@ record EntryStore(RemoteServer server, String message) {
     /** Fails if the server would refuse a publication with these parameters, or without any a removal. */
     void check(ConfigKey key, Map<String, String> params, long newEntries)
             throws RemoteException, InterruptedException {
-        Call call = explained(about("POST", PATH + "/check", key))
+        Call call = explained(client.about("POST", ConfigClient.V3 + "/check", key))
                 .with(params)
                 .with("newEntries", newEntries)
                 .asRead();
-        var unused = retrying(() -> server.call(call));
+        var unused = retrying(() -> server().call(call));
     }
 
     /** Returns whether it was written, and not found to be so already. The other writes do the same. */
@@ -99,48 +91,26 @@ record EntryStore(RemoteServer server, String message) {
         if (before != null && read(draft.key()) == null) {
             throw new CommandFailure("somebody else has deleted it meanwhile, and it was left so");
         }
-        Call call = about("POST", PATH, draft.key())
-                .with(draft.params(before))
-                .with("casMd5", before == null ? NO_MD5 : before.md5());
+        Call call = client.publication(
+                client.place(draft.key()), draft.params(before), before == null ? null : before.md5());
         return write(draft.key(), "", before, call, draft::matches);
     }
 
     boolean delete(ConfigKey key, Entry before) throws IOException, InterruptedException {
-        return write(key, "", before, about("DELETE", PATH, key).with("casMd5", before.md5()), Objects::isNull);
+        return write(key, "", before, client.removal(client.place(key), before.md5()), Objects::isNull);
     }
 
     boolean rollBack(ConfigKey key, @Nullable Entry before, Entry version) throws IOException, InterruptedException {
-        Call call = about("POST", "v3/admin/cs/history/rollback", key)
+        Call call = client.about("POST", "v3/admin/cs/history/rollback", key)
                 .with("nid", version.field("id"))
                 .with("casMd5", before == null ? "" : before.md5());
         return write(key, "", before, call, now -> now != null && now.md5().equals(version.md5()));
     }
 
-    /** Returns the gray releases of a namespace, without their texts. */
-    List<Entry> releases(String namespace) throws RemoteException, InterruptedException {
-        return server.list(
-                Call.get(GRAY + "/list").with("namespaceId", namespace),
-                Entry::new,
-                row -> List.of(row.name(), row.field("grayName")));
-    }
-
-    List<Entry> releases(ConfigKey key) throws RemoteException, InterruptedException {
-        return server.call(about("GET", GRAY, key))
-                .valueStream()
-                .map(Entry::new)
-                .toList();
-    }
-
     /** Returns a gray release, or null. */
     @Nullable
     Entry read(ConfigKey key, String release) throws RemoteException, InterruptedException {
-        Call call = about("GET", GRAY, key).with("grayName", release).with("consistent", true);
-        JsonNode row = retrying(() -> server.call(call)).path(0);
-        return row.isObject() ? new Entry(row) : null;
-    }
-
-    static Map<String, String> params(GrayRule rule) {
-        return Map.of("grayName", rule.name(), rule.kind().parameter(), rule.expression());
+        return retrying(() -> client.release(key, release, true)).orElse(null);
     }
 
     /** {@code text} is the parameters of a publication, or empty if the text stays. */
@@ -148,26 +118,23 @@ record EntryStore(RemoteServer server, String message) {
             ConfigKey key, GrayRule rule, Map<String, String> text, @Nullable Entry before, Predicate<Entry> hasText)
             throws IOException, InterruptedException {
         Predicate<@Nullable Entry> wanted = now -> now != null && now.rule().equals(rule) && hasText.test(now);
-        Call call = about("PUT", GRAY, key)
-                .with(params(rule))
-                .with(text)
-                .with("casMd5", before == null ? NO_MD5 : before.md5());
+        Call call = client.releaseChange(key, rule, before == null ? null : before.md5())
+                .with(text);
         return !wanted.test(before) && write(key, rule.name(), before, call, wanted);
     }
 
     boolean stop(ConfigKey key, Entry release) throws IOException, InterruptedException {
         String name = release.field("grayName");
-        Call call = about("DELETE", GRAY, key).with("grayName", name).with("casMd5", release.md5());
-        return write(key, name, release, call, Objects::isNull);
+        return write(key, name, release, client.releaseStop(key, name, release.md5()), Objects::isNull);
     }
 
     /** With the MD5 of the release, the server lets a repetition succeed too. */
     void promote(ConfigKey key, Entry release, @Nullable Entry plain) throws RemoteException, InterruptedException {
-        Call call = explained(about("POST", GRAY + "/promote", key))
+        Call call = explained(client.about("POST", ConfigClient.GRAY + "/promote", key))
                 .with("grayName", release.field("grayName"))
                 .with("grayMd5", release.md5())
                 .with("casMd5", plain == null ? "" : plain.md5());
-        var unused = retrying(() -> server.call(call));
+        var unused = retrying(() -> server().call(call));
     }
 
     /**
@@ -183,7 +150,7 @@ record EntryStore(RemoteServer server, String message) {
         for (int attempt = 1; ; attempt++) {
             RemoteException failure;
             try {
-                server.call(explained(call));
+                server().call(explained(call));
                 return true;
             } catch (RemoteException e) {
                 failure = e;

@@ -9,6 +9,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,8 @@ public abstract class FolderCommand extends ConfigCommand {
         terminal.note("comparing " + directory + " with the namespace " + within);
         Plan plan = Plan.of(terminal, folder, store, within, prune, !syntax.off);
         if (!plan.steps().isEmpty()) {
-            GrayWarnings warnings = GrayWarnings.of(terminal, () -> store.releases(within));
+            GrayWarnings warnings =
+                    GrayWarnings.of(terminal, () -> store.client().releases(within));
             for (Plan.Step step : plan.steps()) {
                 if (step.after() == null) {
                     warnings.stopped(step.key());

@@ -10,6 +10,8 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.query.Paging;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
@@ -79,7 +81,7 @@ public abstract class GrayCommand extends EntryCommand {
     /** Lists all listeners, or with a rule those that it would reach. */
     final int listeners(Terminal terminal, EntryStore store, ConfigKey key, @Nullable GrayRule planned)
             throws IOException, InterruptedException {
-        JsonNode answer = store.server().envelope(listenersCall(key, planned, Paging.SIZE_MAX));
+        JsonNode answer = store.server().envelope(listenersCall(store, key, planned, Paging.SIZE_MAX));
         List<JsonNode> rows =
                 answer.at("/data/listeners/pageItems").valueStream().toList();
         Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", "/application");
@@ -103,9 +105,10 @@ public abstract class GrayCommand extends EntryCommand {
         return 0;
     }
 
-    private static Call listenersCall(ConfigKey key, @Nullable GrayRule planned, int rows) {
-        return EntryStore.about("GET", EntryStore.PATH + "/listeners", key)
-                .with(planned == null ? Map.of() : EntryStore.params(planned))
+    private static Call listenersCall(EntryStore store, ConfigKey key, @Nullable GrayRule planned, int rows) {
+        return store.client()
+                .about("GET", ConfigClient.V3 + "/listeners", key)
+                .with(planned == null ? Map.of() : ConfigClient.params(planned))
                 .with("claims", true)
                 .with("pageSize", rows);
     }
@@ -121,7 +124,7 @@ public abstract class GrayCommand extends EntryCommand {
     /** Says how many listeners a rule chooses. Ask before the write, which ends the long polls of just those. */
     private static String audience(EntryStore store, ConfigKey key, GrayRule rule) throws InterruptedException {
         try {
-            JsonNode answer = store.server().withoutPrompt().envelope(listenersCall(key, rule, 1));
+            JsonNode answer = store.server().withoutPrompt().envelope(listenersCall(store, key, rule, 1));
             return share(answer) + " get it"
                     + (answer.path("unreachable").isEmpty() ? "" : ", not counting members that do not answer");
         } catch (RemoteException e) {
@@ -147,8 +150,8 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             String within = namespace.get(terminal);
-            EntryStore store = store(terminal);
-            List<Entry> releases = name.isEmpty() ? store.releases(within) : store.releases(parse(within, "", name));
+            ConfigClient client = store(terminal).client();
+            List<Entry> releases = name.isEmpty() ? client.releases(within) : client.releases(parse(within, "", name));
             format.print(
                     terminal,
                     releases.stream().map(Entry::json).toList(),

@@ -3,6 +3,7 @@ package io.registry.server.cli.config;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 record GrayWarnings(Terminal terminal, Map<String, List<String>> names) {
 
     static GrayWarnings of(Terminal terminal, EntryStore store, ConfigKey key) throws InterruptedException {
-        return of(terminal, () -> store.releases(key));
+        return of(terminal, () -> store.client().releases(key));
     }
 
     static GrayWarnings of(Terminal terminal, EntryStore.Read<List<Entry>> releases) throws InterruptedException {

@@ -5,6 +5,8 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -29,11 +31,11 @@ public final class ListCommand extends ConfigCommand {
 
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-        Call call = Call.get(EntryStore.PATH + "/list")
-                .with(Map.of("namespaceId", namespace.get(terminal), "dataId", pattern, "groupName", group));
+        ConfigClient client = store(terminal).client();
+        Call call = client.listing(namespace.get(terminal)).with(Map.of("dataId", pattern, "groupName", group));
         format.print(
                 terminal,
-                server.connect(terminal).list(call, row -> row, row -> new Entry(row).name()),
+                client.server().list(call, row -> row, row -> new Entry(row).name()),
                 new Table()
                         .column("GROUP", "/groupName")
                         .column("DATA ID", "/dataId")

@@ -5,6 +5,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,7 +51,7 @@ record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
                     folder.drafts.containsKey(name) || folder.skipped.contains(name) || folder.errors.containsKey(name);
             if (!hasFile && groups.contains(row.field("groupName"))) {
                 if (prune) {
-                    suspects.add(new ConfigKey(namespace, row.field("groupName"), row.field("dataId")));
+                    suspects.add(row.key(namespace));
                 } else {
                     terminal.note(name + ": has no file, and stays without --prune");
                 }

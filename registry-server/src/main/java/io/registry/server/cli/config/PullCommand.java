@@ -4,7 +4,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
-import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public final class PullCommand extends ConfigCommand {
         EntryStore store = store(terminal);
         SortedMap<String, Entry> entries = new ConcurrentSkipListMap<>();
         new Progress(terminal, "reading").each(store.list(id).values(), row -> {
-            Entry entry = store.read(new ConfigKey(id, row.field("groupName"), row.field("dataId")));
+            Entry entry = store.read(row.key(id));
             if (entry != null) {
                 entries.put(entry.name(), entry);
             }

@@ -1,9 +1,9 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.server.cli.shell.Workers;
-import io.registry.server.cli.transfer.EntryApi.Entry;
-import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seen by namespace, the entries that this command has seen at the source; it deletes no others at the target
  */
-record Entries(EntryApi source, EntryApi target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
+record Entries(
+        ConfigClient source, ConfigClient target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
 
     private static final int SHARP_DROP_MIN = 3;
 
-    Entries(EntryApi source, EntryApi target, Options options, Marks marks) {
+    Entries(ConfigClient source, ConfigClient target, Options options, Marks marks) {
         this(source, target, options, marks, new ConcurrentHashMap<>());
     }
 
@@ -49,7 +50,7 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
         }
         pass.each(Item.Kind.ENTRY, pairs, Workers.THREADS, pair -> {
             ConfigKey key = pair.theirs().key();
-            Item item = EntryApi.item(key);
+            Item item = EntryCopy.item(key);
             pass.attempt(item, () -> settle(pass, item, pair));
             Releases ofNamespace = releases.get(key.namespace());
             if (ofNamespace != null) {
@@ -73,13 +74,13 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
         for (Listed row : theirs) {
             if (pairs.putIfAbsent(row.key(), new Pair(row, ours.get(row.key()))) != null) {
                 pass.leave(
-                        new Item(Item.Kind.ENTRY, EntryApi.item(row.key()).name() + " of the tenant public"),
+                        new Item(Item.Kind.ENTRY, EntryCopy.item(row.key()).name() + " of the tenant public"),
                         "the default namespace has one of the same name, and here the two are one namespace");
             }
         }
         ours.keySet().stream()
                 .filter(key -> !pairs.containsKey(key))
-                .forEach(key -> pass.onlyAtTarget(EntryApi.item(key)));
+                .forEach(key -> pass.onlyAtTarget(EntryCopy.item(key)));
         seenIn(namespace).addAll(pairs.keySet());
         if (pass.writes()) {
             forgetAbsent(namespace, pairs.keySet(), ours.keySet());
@@ -100,11 +101,11 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
     /** Forgets the marks of entries that neither side has, unless the source may yet get its data back. */
     void forgetAbsent(String namespace, Set<ConfigKey> theirs, Set<ConfigKey> ours) {
         List<ConfigKey> copies = ours.stream()
-                .filter(key -> !marks.of(EntryApi.item(key)).isEmpty())
+                .filter(key -> !marks.of(EntryCopy.item(key)).isEmpty())
                 .toList();
         if (!isSharpDrop(copies, theirs)) {
             Set<Item> existing = Stream.concat(theirs.stream(), ours.stream())
-                    .map(EntryApi::item)
+                    .map(EntryCopy::item)
                     .collect(Collectors.toSet());
             marks.retain(Item.Kind.ENTRY, namespace + "/", existing::contains);
         }
@@ -112,18 +113,18 @@ record Entries(EntryApi source, EntryApi target, Options options, Marks marks, M
 
     private void settle(Pass pass, Item item, Pair pair) throws IOException, InterruptedException {
         ConfigKey key = pair.theirs().key();
-        Entry wanted = source.read(pair.theirs());
+        EntryCopy wanted = EntryCopy.read(source, pair.theirs());
         if (wanted == null) {
             pass.leave(item, NOT_RETURNED);
             return;
         }
         Listed place = pair.ours() == null ? target.place(key) : pair.ours();
-        Entry present = pair.ours() == null ? null : target.read(place);
-        pass.settle(item, EntryApi.values(wanted), EntryApi.values(present), () -> {
+        EntryCopy present = pair.ours() == null ? null : EntryCopy.read(target, place);
+        pass.settle(item, EntryCopy.values(wanted), EntryCopy.values(present), () -> {
             if (options.history() && present == null) {
                 new History(source, target).create(pass, pair.theirs(), wanted);
             } else {
-                target.write(place, wanted, present);
+                wanted.write(target, place, present);
             }
         });
         if (options.history() && present != null && (pass.writes() || options.dryRun())) {

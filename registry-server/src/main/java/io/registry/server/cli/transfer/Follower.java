@@ -1,8 +1,7 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.server.cli.transfer.EntryApi.Entry;
-import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -155,11 +154,12 @@ final class Follower {
                 ? ""
                 : theirs.isEmpty() ? "has no entry left there" : "dropped " + gone.size() + " entries there at once";
         for (ConfigKey key : keys) {
-            Item item = EntryApi.item(key);
+            Item item = EntryCopy.item(key);
             Listed from = theirs.getOrDefault(key, entries.source().place(key));
             Listed to = ours.getOrDefault(key, entries.target().place(key));
             attempt(item.toString(), () -> {
-                if (from.outline().equals(to.outline()) && marks.of(item).startsWith(from.outline())) {
+                String outline = EntryCopy.outline(from);
+                if (outline.equals(EntryCopy.outline(to)) && marks.of(item).startsWith(outline)) {
                     handled.remove(key);
                 } else if (!outlines(from, to).equals(handled.get(key))) {
                     handled.remove(key);
@@ -225,7 +225,7 @@ final class Follower {
     }
 
     private static String outlines(Listed from, Listed to) {
-        return from.outline() + " " + to.outline();
+        return EntryCopy.outline(from) + " " + EntryCopy.outline(to);
     }
 
     /**
@@ -235,14 +235,14 @@ final class Follower {
      */
     private String reconcile(Item item, Listed from, Listed to, String doubt)
             throws RemoteException, InterruptedException {
-        Entry wanted = entries.source().read(from);
-        if (wanted == null && !from.outline().isEmpty()) {
+        EntryCopy wanted = EntryCopy.read(entries.source(), from);
+        if (wanted == null && from.present()) {
             // The 404 may be a proxy's. The next list shows whether it was deleted.
             throw RemoteException.unusable(Entries.NOT_RETURNED);
         }
-        Entry present = entries.target().read(to);
-        Values theirs = EntryApi.values(wanted);
-        Values ours = EntryApi.values(present);
+        EntryCopy present = EntryCopy.read(entries.target(), to);
+        Values theirs = EntryCopy.values(wanted);
+        Values ours = EntryCopy.values(present);
         Change change = change(item, theirs, ours);
         if (change == Change.NONE) {
             marks.set(item, theirs);
@@ -259,12 +259,13 @@ final class Follower {
             if (!doubt.isEmpty()) {
                 return stays + "since the source " + doubt + " and may have lost its data";
             }
-            entries.target().delete(to, Objects.requireNonNull(present));
+            String md5 = Objects.requireNonNull(present).md5();
+            entries.target().server().call(entries.target().removal(to, md5));
             marks.set(item, Values.ABSENT);
             return "deleted at the source, and so at the target";
         }
         if (change.isCopied(item, options, ours.isNewerThan(theirs))) {
-            entries.target().write(to, wanted, present);
+            wanted.write(entries.target(), to, present);
             marks.set(item, theirs);
             return change == Change.NEW || change == Change.AT_SOURCE
                     ? "copied"

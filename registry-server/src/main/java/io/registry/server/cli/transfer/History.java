@@ -1,8 +1,8 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.server.cli.transfer.EntryApi.Entry;
-import io.registry.server.cli.transfer.EntryApi.Listed;
-import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.StoredText;
@@ -11,7 +11,6 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Creates an entry together with its history. */
-record History(EntryApi source, EntryApi target) {
+record History(ConfigClient source, ConfigClient target) {
 
     private static final int VERSIONS_MAX = 100;
 
@@ -30,67 +29,44 @@ record History(EntryApi source, EntryApi target) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS[XXX][XX]", Locale.ROOT);
 
-    /** Nacos 3.0 marks the version of a gray release without naming it. */
-    record Row(long id, boolean gray, String grayName) {}
-
     /** Takes the newest versions, without a gap between them. */
-    void create(Pass pass, Listed listed, Entry entry) throws RemoteException, InterruptedException {
+    void create(Pass pass, Listed listed, EntryCopy entry) throws RemoteException, InterruptedException {
         List<Map<String, Object>> versions = new ArrayList<>();
-        List<Row> rows =
-                rows(source, listed).stream().filter(row -> !row.gray()).toList();
+        // Nacos 3.0 marks the version of a gray release without naming it.
+        List<Entry> rows = source.versions(listed).stream()
+                .filter(row -> !row.field("publishType").equals("gray"))
+                .toList();
         long bytes = 0;
-        for (Row row : rows) {
+        for (Entry row : rows) {
             JsonNode version = versions.size() < VERSIONS_MAX ? read(listed, row) : null;
             String text = version == null ? null : StoredText.of(version);
             bytes += text == null ? 0 : text.getBytes(StandardCharsets.UTF_8).length;
             if (version == null || text == null || bytes > BYTES_MAX) {
-                pass.note(EntryApi.item(listed.key()) + " has only its newest " + versions.size() + " of " + rows.size()
-                        + " versions");
+                pass.note(EntryCopy.item(listed.key()) + " has only its newest " + versions.size() + " of "
+                        + rows.size() + " versions");
                 break;
             }
             versions.add(0, change(version, entry));
         }
         target.server()
-                .call(target.about(target.place(listed.key()), Call.of("POST", "v3/admin/cs/history/import"))
+                .call(target.about("POST", "v3/admin/cs/history/import", listed.key())
                         .withJson(Map.of("entry", entry.fields(), "versions", versions)));
     }
 
-    /** Returns the rows of an entry and of its gray releases, the newest first. */
-    static List<Row> rows(EntryApi source, Listed listed) throws RemoteException, InterruptedException {
-        Call call = source.server().speaksV3()
-                ? Call.get("v3/admin/cs/history/list")
-                : Call.get("v1/cs/history").with("search", "accurate");
-        return source
-                .server()
-                .list(
-                        source.about(listed, call),
-                        row -> new Row(
-                                row.path("id").asLong(0),
-                                Json.text(row, "publishType").equals("gray"),
-                                Json.text(row, "grayName")),
-                        Row::id)
-                .stream()
-                .sorted(Comparator.comparingLong(Row::id).reversed())
-                .toList();
-    }
-
     /** Returns null if the row has expired since it was listed. */
-    private @Nullable JsonNode read(Listed listed, Row row) throws RemoteException, InterruptedException {
-        boolean v3 = source.server().speaksV3();
+    private @Nullable JsonNode read(Listed listed, Entry row) throws RemoteException, InterruptedException {
         try {
-            JsonNode version = source.server()
-                    .call(source.about(listed, Call.get(v3 ? "v3/admin/cs/history" : "v1/cs/history"))
-                            .with("nid", row.id()));
+            JsonNode version = source.version(listed, row.id());
             return Json.text(version, "content").isBlank() ? null : version;
         } catch (RemoteException e) {
-            if (!v3 || e.status() != 400) {
+            if (!source.server().speaksV3() || e.status() != 400) {
                 throw e;
             }
             return null;
         }
     }
 
-    private static Map<String, Object> change(JsonNode version, Entry present) throws RemoteException {
+    private static Map<String, Object> change(JsonNode version, EntryCopy present) throws RemoteException {
         return Map.of(
                 "opType", Json.text(version, "opType").strip(),
                 "entry", content(version, present),
@@ -100,17 +76,17 @@ record History(EntryApi source, EntryApi target) {
     }
 
     /** Before Nacos 2.5 a version has no type, description or tags. A rollback then keeps the present ones. */
-    private static Map<String, String> content(JsonNode version, Entry present) throws RemoteException {
+    private static Map<String, String> content(JsonNode version, EntryCopy present) throws RemoteException {
         if (Json.text(version, "extInfo").isEmpty()) {
             Map<String, String> now = present.fields();
-            return EntryApi.fields(
+            return EntryCopy.fields(
                     version,
                     now.getOrDefault("type", ""),
                     now.getOrDefault("desc", ""),
                     now.getOrDefault("configTags", ""));
         }
         JsonNode then = Json.embedded(version, "extInfo");
-        return EntryApi.fields(
+        return EntryCopy.fields(
                 version, Json.text(then, "type"), Json.text(then, "c_desc"), Json.text(then, "config_tags"));
     }
 

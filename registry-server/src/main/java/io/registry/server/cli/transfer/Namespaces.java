@@ -4,7 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Namespace;
-import io.registry.server.remote.EntryLists;
+import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -93,7 +93,7 @@ final class Namespaces {
             ids.addAll(new Catalog(source).namespacesWithServices());
         }
         if (options.parts().contains(Options.Part.ENTRIES)) {
-            ids.addAll(new EntryLists(source).namespaces());
+            ids.addAll(new ConfigClient(source).namespaces());
         }
     }
 

@@ -3,13 +3,15 @@ package io.registry.server.cli.transfer;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.codec.ConfigAnswers;
 import io.registry.server.cli.shell.Workers;
-import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.ConfigClient.Listed;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -18,13 +20,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** The calls about gray releases of one side. Nacos has only a beta and tags, and lists neither. */
-record ReleaseApi(EntryApi entries) {
-
-    private static final String GRAY = EntryApi.V3 + "/gray";
+record ReleaseApi(ConfigClient entries) {
 
     /** Nacos serves a tagged text from a cache, which follows a write a moment later. */
     private static final Duration CACHE_PAUSE = Duration.ofMillis(100);
@@ -56,7 +57,7 @@ record ReleaseApi(EntryApi entries) {
     }
 
     boolean isNacos() {
-        return server().product() != RemoteServer.Product.REGISTRY;
+        return entries.isNacos();
     }
 
     /** From 2.5 on, Nacos names a tag like a release, and has its changes in the history. */
@@ -71,16 +72,10 @@ record ReleaseApi(EntryApi entries) {
             return found;
         }
         try {
-            server().list(
-                            Call.get(GRAY + "/list").with("namespaceId", namespace),
-                            row -> Map.entry(
-                                    new ConfigKey(
-                                            namespace, Json.required(row, "groupName"), Json.required(row, "dataId")),
-                                    own(row, null)),
-                            each -> List.of(
-                                    each.getKey(), each.getValue().rule().name()))
-                    .forEach(each -> found.computeIfAbsent(each.getKey(), any -> new HashMap<>())
-                            .put(each.getValue().rule().name(), each.getValue()));
+            for (Entry row : entries.releases(namespace)) {
+                found.computeIfAbsent(row.key(namespace), any -> new HashMap<>())
+                        .put(row.field("grayName"), own(row, null));
+            }
         } catch (RemoteException e) {
             if (!e.isUnknownCall()) {
                 throw e;
@@ -93,8 +88,8 @@ record ReleaseApi(EntryApi entries) {
     List<String> tags(Listed entry) throws RemoteException, InterruptedException {
         return !namesTags()
                 ? List.of()
-                : History.rows(entries, entry).stream()
-                        .map(History.Row::grayName)
+                : entries.versions(entry).stream()
+                        .map(row -> row.field("grayName"))
                         .filter(name -> name.startsWith(GrayRule.TAG_PREFIX))
                         .toList();
     }
@@ -107,24 +102,18 @@ record ReleaseApi(EntryApi entries) {
                     ? beta(entry)
                     : name.startsWith(GrayRule.TAG_PREFIX) ? tagged(entry, name) : null;
         }
-        JsonNode row = server().call(entries.about(entry, Call.get(GRAY)).with("grayName", name))
-                .path(0);
-        return row.isObject() ? own(row, text(row)) : null;
+        Entry row = entries.release(entry.key(), name, false).orElse(null);
+        return row == null ? null : own(row, text(row.json()));
     }
 
-    private static Release own(JsonNode row, @Nullable String text) throws RemoteException {
-        for (GrayRule.Kind kind : GrayRule.Kind.values()) {
-            if (row.hasNonNull(kind.parameter())) {
-                return new Release(
-                        rule(Json.text(row, "grayName"), kind, Json.text(row, kind.parameter())),
-                        Json.required(row, "md5"),
-                        text,
-                        Json.text(row, "encryptedDataKey"),
-                        row.path("hasPlainText").asBoolean(true) ? "" : Json.text(row, "type"),
-                        row.path("modifyTime").asLong(0));
-            }
-        }
-        throw RemoteException.unusable("a gray release has no rule that this build knows");
+    private static Release own(Entry row, @Nullable String text) throws RemoteException {
+        return new Release(
+                checked(row::rule),
+                Json.required(row.json(), "md5"),
+                text,
+                row.field(Entry.DATA_KEY),
+                row.json().path("hasPlainText").asBoolean(true) ? "" : row.field("type"),
+                row.millis("modifyTime"));
     }
 
     private @Nullable Release beta(Listed entry) throws RemoteException, InterruptedException {
@@ -137,7 +126,7 @@ record ReleaseApi(EntryApi entries) {
                 : Json.text(Json.embedded(row, "grayRule"), "expr");
         String text = text(row);
         return new Release(
-                rule(GrayRule.BETA, GrayRule.Kind.ADDRESSES, addresses),
+                checked(() -> GrayRules.of(GrayRule.BETA, GrayRule.Kind.ADDRESSES, addresses)),
                 ConfigOperator.md5(text),
                 text,
                 Json.text(row, "encryptedDataKey"),
@@ -148,10 +137,10 @@ record ReleaseApi(EntryApi entries) {
     /** Only the clients' call shows a tagged text. It would show the beta to a caller whose address is in that. */
     private @Nullable Release tagged(Listed entry, String name) throws RemoteException, InterruptedException {
         String tag = name.substring(GrayRule.TAG_PREFIX.length());
-        GrayRule rule = rule(name, GrayRule.Kind.LABELS, GrayClient.TAG_LABEL + "=" + tag);
+        GrayRule rule = checked(() -> GrayRules.of(name, GrayRule.Kind.LABELS, GrayClient.TAG_LABEL + "=" + tag));
         ConfigKey key = entry.key();
         try {
-            String text = server().text(Call.get(EntryApi.V1)
+            String text = server().text(Call.get(ConfigClient.V1)
                     .with(Map.of("dataId", key.dataId(), "group", key.group(), "tenant", entry.tenant(), "tag", tag))
                     .withHeaders(Map.of("X-Forwarded-For", "0.0.0.0")));
             return new Release(rule, ConfigOperator.md5(text), text, "", "", 0);
@@ -165,12 +154,12 @@ record ReleaseApi(EntryApi entries) {
 
     private static String text(JsonNode row) throws RemoteException {
         Json.required(row, "content");
-        return EntryApi.storedText(row);
+        return EntryCopy.storedText(row);
     }
 
-    private static GrayRule rule(String name, GrayRule.Kind kind, String expression) throws RemoteException {
+    private static GrayRule checked(Supplier<GrayRule> rule) throws RemoteException {
         try {
-            return GrayRules.of(name, kind, expression);
+            return rule.get();
         } catch (RegistryException e) {
             throw RemoteException.unusable(String.valueOf(e.getMessage()));
         }
@@ -182,15 +171,14 @@ record ReleaseApi(EntryApi entries) {
      */
     void write(Listed place, Release release, @Nullable Release before) throws RemoteException, InterruptedException {
         GrayRule rule = release.rule();
-        Call call = entries.about(place, isNacos() ? Call.of("POST", entries.path()) : Call.of("PUT", GRAY))
-                .with("content", Objects.requireNonNull(release.text()))
-                .with("encryptedDataKey", release.dataKey());
+        Call call = isNacos()
+                ? entries.about("POST", entries.path(), place)
+                : entries.releaseChange(place.key(), rule, before == null ? null : before.md5());
+        call = call.with("content", Objects.requireNonNull(release.text())).with("encryptedDataKey", release.dataKey());
         call = release.type().isEmpty() ? call : call.with("type", release.type());
         String tag = rule.tag();
         if (!isNacos()) {
-            server().call(call.with("grayName", rule.name())
-                    .with(rule.kind().parameter(), rule.expression())
-                    .with("casMd5", before == null ? EntryApi.NO_MD5 : before.md5()));
+            server().call(call);
         } else if (tag == null) {
             server().call(call.withHeaders(Map.of("betaIps", rule.expression())));
         } else {
@@ -203,13 +191,11 @@ record ReleaseApi(EntryApi entries) {
         String name = before.rule().name();
         String tag = before.rule().tag();
         if (!isNacos()) {
-            server().call(entries.about(place, Call.of("DELETE", GRAY))
-                    .with(Map.of("grayName", name, "casMd5", before.md5())));
+            server().call(entries.releaseStop(place.key(), name, before.md5()));
         } else if (tag == null) {
             server().call(aboutBeta("DELETE", place));
         } else {
-            server().call(entries.about(place, Call.of("DELETE", entries.path()))
-                    .with("tag", namesTags() ? name : tag));
+            server().call(entries.about("DELETE", entries.path(), place).with("tag", namesTags() ? name : tag));
             awaitCache(place, name, "");
         }
     }
@@ -226,10 +212,8 @@ record ReleaseApi(EntryApi entries) {
     }
 
     private Call aboutBeta(String method, Listed entry) {
-        return entries.about(
-                entry,
-                server().speaksV3()
-                        ? Call.of(method, EntryApi.V3 + "/beta")
-                        : Call.of(method, EntryApi.V1).with("beta", true));
+        return server().speaksV3()
+                ? entries.about(method, ConfigClient.V3 + "/beta", entry)
+                : entries.about(method, ConfigClient.V1, entry).with("beta", true);
     }
 }

@@ -1,12 +1,11 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.server.cli.transfer.EntryApi.Entry;
-import io.registry.server.cli.transfer.EntryApi.Listed;
 import io.registry.server.cli.transfer.ReleaseApi.Release;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.persistent.ImportMark;
+import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.util.HashMap;
@@ -148,8 +147,8 @@ final class Releases {
             pass.onlyAtTarget(item, "stopped at the source; --overwrite stops it");
             return;
         }
-        Entry wanted = source.entries().read(from);
-        Entry plain = target.entries().read(to);
+        EntryCopy wanted = EntryCopy.read(source.entries(), from);
+        EntryCopy plain = EntryCopy.read(target.entries(), to);
         if (wanted == null && plain != null) {
             pass.onlyAtTarget(item, "gone at the source, with its entry");
         } else if (wanted == null && sourceIsEmpty(from.key().namespace())) {
@@ -168,13 +167,13 @@ final class Releases {
     }
 
     /** Returns whether the source has a new plain text that the target will still lack after this pass. */
-    private boolean awaitsText(Pass pass, ConfigKey key, Release release, Entry wanted, @Nullable Entry plain) {
+    private boolean awaitsText(Pass pass, ConfigKey key, Release release, EntryCopy wanted, @Nullable EntryCopy plain) {
         if (plain != null && wanted.md5().equals(plain.md5())) {
             return false;
         }
-        Item entry = EntryApi.item(key);
-        Values from = EntryApi.values(wanted);
-        Values to = EntryApi.values(plain);
+        Item entry = EntryCopy.item(key);
+        Values from = EntryCopy.values(wanted);
+        Values to = EntryCopy.values(plain);
         Change change = marks.change(entry, from, to);
         if (change.isCopied(entry, options, to.isNewerThan(from))) {
             return pass.writes();

@@ -3,6 +3,7 @@ package io.registry.server.cli.transfer;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Namespace;
+import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public final class Transfer implements AutoCloseable {
         this.out = out;
         this.marks = new Marks(source, target, options);
         this.namespaces = new Namespaces(source, target, options, marks);
-        this.entries = new Entries(new EntryApi(source), new EntryApi(target), options, marks);
+        this.entries = new Entries(new ConfigClient(source), new ConfigClient(target), options, marks);
     }
 
     /** Copies, compares and prints the report. Returns whether the target has every item. */

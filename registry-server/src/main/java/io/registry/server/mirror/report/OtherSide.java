@@ -10,8 +10,8 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.remote.Catalog;
+import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Endpoint;
-import io.registry.server.remote.EntryLists;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
@@ -158,7 +158,7 @@ final class OtherSide {
     /** Returns the MD5 of each text. One node is enough, since they share a database. */
     Map<ConfigKey, String> entries(String namespace) throws RemoteException, InterruptedException {
         Map<ConfigKey, String> entries = new HashMap<>();
-        new EntryLists(first(), ENTRIES_PER_PAGE)
+        new ConfigClient(first(), ENTRIES_PER_PAGE)
                 .list(namespace)
                 .forEach(row -> entries.putIfAbsent(row.key(), row.md5()));
         return entries;

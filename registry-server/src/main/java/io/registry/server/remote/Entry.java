@@ -1,66 +1,76 @@
-package io.registry.server.cli.config;
+package io.registry.server.remote;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
-import io.registry.server.remote.Json;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** An entry, a gray release or a version as the server shows it. A row of a list has no text. */
-record Entry(JsonNode json) {
+public record Entry(JsonNode json) {
 
-    static final String DATA_KEY = "encryptedDataKey";
+    public static final String DATA_KEY = "encryptedDataKey";
 
     /** What an entry has beside its text, named as in responses, requests and the metadata of an export. */
-    static final List<String> DETAILS = List.of("type", "appName", "desc", "configTags");
+    public static final List<String> DETAILS = List.of("type", "appName", "desc", "configTags");
 
-    static String name(ConfigKey key) {
+    public static String name(ConfigKey key) {
         return key.group() + "/" + key.dataId();
     }
 
-    String name() {
+    public ConfigKey key(String namespace) {
+        return new ConfigKey(namespace, field("groupName"), field("dataId"));
+    }
+
+    public String name() {
         return field("groupName") + "/" + field("dataId");
     }
 
-    String field(String name) {
+    public String field(String name) {
         return Json.text(json, name);
     }
 
-    long millis(String name) {
+    public long id() {
+        return json.path("id").asLong(0);
+    }
+
+    public long millis(String name) {
         return json.path(name).asLong(0);
     }
 
     /** That of a gray release. */
-    GrayRule rule() {
+    public GrayRule rule() {
         GrayRule.Kind kind = Stream.of(GrayRule.Kind.values())
                 .filter(each -> json.hasNonNull(each.parameter()))
                 .findFirst()
-                .orElse(GrayRule.Kind.ADDRESSES);
+                .orElseThrow(() -> new RegistryException(
+                        ErrorCode.INVALID_PARAMETER, "a gray release has no rule that this build knows"));
         return GrayRules.of(field("grayName"), kind, field(kind.parameter()));
     }
 
-    String text() {
+    public String text() {
         return field("content");
     }
 
     /** That of the stored text, which is not the shown one if the server decrypts it. */
-    String md5() {
+    public String md5() {
         return field("md5");
     }
 
-    boolean isEncrypted() {
+    public boolean isEncrypted() {
         return !field(DATA_KEY).isEmpty();
     }
 
-    boolean showsCiphertext() {
+    public boolean showsCiphertext() {
         return isEncrypted() && !json.path("decrypted").asBoolean(false);
     }
 
     /** Returns whether nothing was written between two reads. Null stands for an absent entry. */
-    static boolean isUntouched(@Nullable Entry before, @Nullable Entry after) {
+    public static boolean isUntouched(@Nullable Entry before, @Nullable Entry after) {
         if (before == null || after == null) {
             return before == null && after == null;
         }
