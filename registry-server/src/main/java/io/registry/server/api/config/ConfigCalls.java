@@ -247,17 +247,17 @@ final class ConfigCalls {
     }
 
     static String casMd5(HttpCall call) {
-        return headerOrParameter(call, CAS, CAS_HEADER);
+        return Objects.requireNonNullElse(headerOrParameter(call, CAS, CAS_HEADER), "");
     }
 
     private static String betaIps(HttpCall call) {
-        return headerOrParameter(call, BETA_IPS, BETA_IPS_HEADER);
+        return Objects.requireNonNullElse(headerOrParameter(call, BETA_IPS, BETA_IPS_HEADER), "");
     }
 
-    private static String headerOrParameter(HttpCall call, Param<String> param, Param<String> inHeader) {
-        String parameter = Objects.requireNonNullElse(call.params().get(param), "");
+    static @Nullable String headerOrParameter(HttpCall call, Param<String> param, Param<String> inHeader) {
+        String parameter = call.params().get(param);
         String header = call.header(inHeader);
-        if (header != null && !parameter.isEmpty() && !parameter.equals(header)) {
+        if (header != null && parameter != null && !parameter.equals(header)) {
             throw param.refusal(parameter, "the same as in the header, or only one of them");
         }
         return header == null ? parameter : header;

@@ -113,12 +113,7 @@ final class RollbackRoutes {
     }
 
     static @Nullable String expectedMd5(HttpCall call) {
-        String header = call.header(CAS_HEADER);
-        String parameter = call.params().get(CAS);
-        if (header != null && parameter != null && !header.equals(parameter)) {
-            throw CAS.refusal(parameter, "the same as in the header, or only one of them");
-        }
-        return header != null ? header : parameter;
+        return ConfigCalls.headerOrParameter(call, CAS, CAS_HEADER);
     }
 
     private Operation purgeOperation() {
