@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrayOperator {
 
-    /** Begins the message for one release too many. */
-    public static final String TOO_MANY = "gray releases of ";
+    /** The cause of the refusal of one release too many, for which Nacos has a code of its own. */
+    public static final class TooManyReleases extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
 
     private final PersistentStore store;
     private final PersistentLog log;
@@ -79,10 +81,12 @@ public final class GrayOperator {
                     if (result == CommandResult.CONFLICT
                             && (replaces.isBlank()
                                     || store.state().gray().of(key).isFullFor(name))) {
-                        throw Drafts.invalid(
-                                TOO_MANY + key,
+                        RegistryException refusal = Drafts.invalid(
+                                "gray releases of " + key,
                                 name + " would be one more",
                                 "at most " + GrayReleases.MAX + "; stop or promote one");
+                        refusal.initCause(new TooManyReleases());
+                        throw refusal;
                     }
                     checkDone(result, key, name);
                 });

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,12 +191,12 @@ final class ConfigCalls {
             throw new RegistryException(ErrorCode.MISSING_PARAMETER, NacosDialect.V2.missing(CONTENT));
         }
         if (rule == null) {
-            awaitWrite(call, key.toString(), () -> configuration.publish(call.origin(), key, draft, casMd5(call)));
+            awaitWrite(call, key.toString(), configuration.publish(call.origin(), key, draft, casMd5(call)));
         } else {
             awaitWrite(
                     call,
                     key + " " + rule.brief(),
-                    () -> configuration.gray().publish(call.origin(), key, rule, draft, casMd5(call)));
+                    configuration.gray().publish(call.origin(), key, rule, draft, casMd5(call)));
         }
     }
 
@@ -219,8 +218,7 @@ final class ConfigCalls {
         awaitWrite(
                 call,
                 key.toString(),
-                () -> configuration.describe(
-                        call.origin(), key, params.get(DESCRIPTION), tags(params), params.get(MESSAGE)));
+                configuration.describe(call.origin(), key, params.get(DESCRIPTION), tags(params), params.get(MESSAGE)));
     }
 
     /** A call that was meant for one release must not change the entry for everybody. */
@@ -231,19 +229,24 @@ final class ConfigCalls {
         }
     }
 
-    private void awaitWrite(HttpCall call, String subject, Supplier<CompletionStage<@Nullable Void>> write) {
+    private void awaitWrite(HttpCall call, String subject, CompletionStage<@Nullable Void> write) {
         try {
-            call.await(audited(call, subject, write.get()));
+            await(call, subject, write);
         } catch (RegistryException e) {
-            throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : coded(call, e);
+            throw e.code() == ErrorCode.ILLEGAL_STATE ? casFailed(call) : e;
         }
     }
 
-    /** Gives one gray release too many the code that Nacos has for it. */
-    static RuntimeException coded(HttpCall call, RegistryException e) {
-        return !call.path().startsWith("/v1/") && String.valueOf(e.getMessage()).startsWith(GrayOperator.TOO_MANY)
-                ? new RejectedRequest(ResultBody.error(400, ResultBody.Code.TOO_MANY_GRAY_RELEASES, e.getMessage()))
-                : e;
+    /** Awaits and audits a write. */
+    void await(HttpCall call, String subject, CompletionStage<@Nullable Void> write) {
+        try {
+            call.await(audited(call, subject, write));
+        } catch (RegistryException e) {
+            throw e.getCause() instanceof GrayOperator.TooManyReleases
+                            && !call.path().startsWith("/v1/")
+                    ? new RejectedRequest(ResultBody.error(400, ResultBody.Code.TOO_MANY_GRAY_RELEASES, e.getMessage()))
+                    : e;
+        }
     }
 
     static String casMd5(HttpCall call) {
@@ -287,7 +290,7 @@ final class ConfigCalls {
         } else {
             String md5 = casMd5(call);
             String message = call.params().get(MESSAGE);
-            awaitWrite(call, key.toString(), () -> configuration.remove(call.origin(), key, md5, message));
+            awaitWrite(call, key.toString(), configuration.remove(call.origin(), key, md5, message));
         }
     }
 
@@ -304,9 +307,7 @@ final class ConfigCalls {
         String md5 = casMd5(call);
         String message = call.params().get(MESSAGE);
         awaitWrite(
-                call,
-                key + " " + which,
-                () -> configuration.gray().stopIfPresent(call.origin(), key, names, md5, message));
+                call, key + " " + which, configuration.gray().stopIfPresent(call.origin(), key, names, md5, message));
     }
 
     /** Rejects a removal by ids that would do more than its caller asks for. */

@@ -149,14 +149,10 @@ final class GrayRoutes {
                 null,
                 null,
                 params.get(ConfigCalls.MESSAGE));
-        try {
-            return await(
-                    call,
-                    rule == null ? "grayName=" + name : rule.brief(),
-                    configuration.gray().publish(call.origin(), key, name, rule, draft, ConfigCalls.casMd5(call)));
-        } catch (RegistryException e) {
-            throw ConfigCalls.coded(call, e);
-        }
+        return await(
+                call,
+                rule == null ? "grayName=" + name : rule.brief(),
+                configuration.gray().publish(call.origin(), key, name, rule, draft, ConfigCalls.casMd5(call)));
     }
 
     private boolean exists(HttpCall call, ConfigKey key, String name) {
@@ -223,7 +219,7 @@ final class GrayRoutes {
     }
 
     private Response await(HttpCall call, String release, CompletionStage<@Nullable Void> write) {
-        call.await(calls.audited(call, call.params().get(ConfigParams.KEY) + " " + release, write));
+        calls.await(call, call.params().get(ConfigParams.KEY) + " " + release, write);
         return EntryOperations.TRUE;
     }
 
