@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         usageHelpWidth = 100,
         description = {
             "Calls servers that speak the protocols of Nacos in turns, and prints a Markdown table with a column for"
-                    + " each. Progress goes to stderr. The servers must be otherwise idle, and open without TLS.",
+                    + " each. Progress goes to stderr. The servers must be otherwise idle.",
             ""
         },
         footer = {
@@ -145,6 +145,7 @@ public final class Benchmark implements Callable<Integer> {
             servers = servers();
             List<String> names = servers.stream().map(Server::name).toList();
             clientOptions.check(names);
+            servers = servers.stream().map(clientOptions::applyTo).toList();
             ClientOptions.checkNames("--nearby", options.nearby, names);
             processes = namedProcesses(servers);
             checkFileLimit(options.connectionsMax(servers.size()));
@@ -164,7 +165,7 @@ public final class Benchmark implements Callable<Integer> {
             for (Server server : servers) {
                 HttpApi http = new HttpApi(server, network.httpThreads(), Duration.ofSeconds(options.timeoutSeconds));
                 targets.add(target(
-                        clientOptions.applyTo(server, http),
+                        clientOptions.loggedIn(server, http),
                         processes.getOrDefault(server.name(), List.of()),
                         network,
                         table));

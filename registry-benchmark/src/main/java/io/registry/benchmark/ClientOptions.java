@@ -17,6 +17,18 @@ final class ClientOptions {
                     "log in to a server, once; @FILE reads arguments from a file, which hides them from other users")
     private List<String> logins = new ArrayList<>();
 
+    @Option(
+            names = "--login-each",
+            paramLabel = "NAME",
+            description = "each application of the estate repeats that server's --login, on a connection of its own")
+    private List<String> loginEach = new ArrayList<>();
+
+    @Option(
+            names = "--tls",
+            paramLabel = "NAME=FILE",
+            description = "call a server over TLS, both HTTP and gRPC, and trust the certificates in this PEM file")
+    private List<String> trusted = new ArrayList<>();
+
     @Option(names = "--token", paramLabel = "NAME=TOKEN", description = "send this bearer token to a server")
     private List<String> tokens = new ArrayList<>();
 
@@ -32,6 +44,19 @@ final class ClientOptions {
         check("--login", logins, "[^:]+:.*", "USER:PASSWORD", withoutCredentials);
         check("--token", tokens, "\\p{Graph}+", "TOKEN", withoutCredentials);
         checkNames("--no-gzip", uncompressed, servers);
+        for (String name : loginEach) {
+            if (!servers.contains(name) || of(name, logins).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--login-each: " + name + " (expected: the name of a server that has a --login)");
+            }
+        }
+        Set<String> withoutTls = new HashSet<>(servers);
+        for (String value : trusted) {
+            if (!withoutTls.removeIf(name -> value.startsWith(name + "="))) {
+                throw new IllegalArgumentException(
+                        "--tls: " + value + " (expected: NAME=FILE with the name of a server, each once)");
+            }
+        }
     }
 
     static void checkNames(String option, List<String> names, List<String> servers) {
@@ -53,14 +78,21 @@ final class ClientOptions {
         }
     }
 
+    /** @throws IllegalArgumentException if the server's certificates cannot be read */
+    Server applyTo(Server server) {
+        String name = server.name();
+        return server.calledWith(new ClientSettings(
+                of(name, tokens).orElse(""),
+                loginEach.contains(name) ? of(name, logins).orElseThrow() : "",
+                !uncompressed.contains(name),
+                of(name, trusted).map(Tls::trusting).orElse(null)));
+    }
+
     /** Logs in, if the server has a login. */
-    Server applyTo(Server server, HttpApi http) {
-        String token = of(server.name(), logins)
-                .map(login -> login.split(":", 2))
-                .map(login -> http.logIn(login[0], login[1]))
-                .or(() -> of(server.name(), tokens))
-                .orElse("");
-        return server.calledWith(token, !uncompressed.contains(server.name()));
+    Server loggedIn(Server server, HttpApi http) {
+        return of(server.name(), logins)
+                .map(login -> server.calledWith(server.clients().withToken(http.logIn(0, login))))
+                .orElse(server);
     }
 
     private static Optional<String> of(String name, List<String> values) {

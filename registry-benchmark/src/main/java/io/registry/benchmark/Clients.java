@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,16 +62,26 @@ final class Clients implements AutoCloseable {
 
     /** @param client any number, which chooses the member round robin */
     CompletableFuture<Connection> connect(int client, Consumer<Envelope> onPush) {
-        return connect(client, "", onPush);
+        return connect(client, "", target.server().clients().token(), onPush);
     }
 
-    /** The same for a client that names its zone. */
-    CompletableFuture<Connection> connect(int client, String zone, Consumer<Envelope> onPush) {
-        Connection connection = new Connection(
-                target.network().channel(target.server(), client, wire),
-                target.server().token(),
-                onPush,
-                this::fail);
+    /** The same for an application, which may name its zone and may have to log in first. */
+    CompletableFuture<Connection> connectApplication(int client, String zone, Consumer<Envelope> onPush) {
+        ClientSettings settings = target.server().clients();
+        if (settings.applicationLogin().isEmpty()) {
+            return connect(client, zone, settings.token(), onPush);
+        }
+        Executor threads = target.network().loginThreads();
+        return CompletableFuture.supplyAsync(
+                        () -> new HttpApi(target.server(), threads, target.timeout())
+                                .logIn(client, settings.applicationLogin()),
+                        threads)
+                .thenCompose(token -> connect(client, zone, token, onPush));
+    }
+
+    private CompletableFuture<Connection> connect(int client, String zone, String token, Consumer<Envelope> onPush) {
+        Connection connection =
+                new Connection(target.network().channel(target.server(), client, wire), token, onPush, this::fail);
         connections.add(connection);
         if (closed) {
             connection.close();

@@ -15,6 +15,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of the v1 HTTP API, over connections that are kept alive. */
 final class HttpApi {
@@ -25,12 +28,15 @@ final class HttpApi {
     private final Server server;
     private final Executor threads;
     private final int timeoutMillis;
+    private final @Nullable SSLSocketFactory sockets;
     private final AtomicInteger port = new AtomicInteger(Requests.PORT);
 
     HttpApi(Server server, Executor threads, Duration timeout) {
         this.server = server;
         this.threads = threads;
         this.timeoutMillis = Math.toIntExact(timeout.toMillis());
+        Tls tls = server.clients().tls();
+        this.sockets = tls == null ? null : tls.newSocketFactory();
     }
 
     /**
@@ -41,18 +47,26 @@ final class HttpApi {
         port.incrementAndGet();
     }
 
-    /** Returns the access token. */
-    String logIn(String user, String password) {
-        String url = "http://" + server.member(0).authority() + "/nacos/v1/auth/users/login";
+    /** Returns the access token for {@code USER:PASSWORD}. The connection is closed, so no other login can use it. */
+    String logIn(int member, String login) {
+        String user = login.substring(0, login.indexOf(':'));
+        String password = login.substring(user.length() + 1);
         String form = "username=" + URLEncoder.encode(user, UTF_8) + "&password=" + URLEncoder.encode(password, UTF_8);
         try {
-            Matcher token = TOKEN.matcher(new String(send("POST", url, form), UTF_8));
+            HttpURLConnection http = request("POST", url(member, "/auth/users/login"));
+            http.setRequestProperty("Connection", "close");
+            http.setDoOutput(true);
+            try (OutputStream out = http.getOutputStream()) {
+                out.write(form.getBytes(UTF_8));
+            }
+            Matcher token = TOKEN.matcher(new String(response(http), UTF_8));
             if (!token.find()) {
                 throw new IOException("the response has no accessToken");
             }
             return token.group(1);
         } catch (IOException e) {
-            throw new BenchmarkException(server.name() + ", login as " + user + ": " + e.getMessage(), e);
+            throw new BenchmarkException(
+                    "login as " + user + " at " + server.member(member).authority() + ": " + e.getMessage(), e);
         }
     }
 
@@ -88,11 +102,17 @@ final class HttpApi {
     }
 
     private CompletableFuture<byte[]> call(int member, String method, String rest) {
-        String url = "http://" + server.member(member).authority() + "/nacos/v1/ns/instance" + rest;
+        String url = url(member, "/ns/instance" + rest);
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return send(method, url, "");
+                        HttpURLConnection http = request(method, url);
+                        if (!server.clients().token().isEmpty()) {
+                            http.setRequestProperty(
+                                    "Authorization",
+                                    "Bearer " + server.clients().token());
+                        }
+                        return response(http);
                     } catch (IOException e) {
                         throw new BenchmarkException(method + " " + url + " failed: " + e.getMessage(), e);
                     }
@@ -100,7 +120,12 @@ final class HttpApi {
                 threads);
     }
 
-    private byte[] send(String method, String url, String form) throws IOException {
+    private String url(int member, String path) {
+        return (sockets == null ? "http://" : "https://") + server.authorityOf(server.member(member)) + "/nacos/v1"
+                + path;
+    }
+
+    private HttpURLConnection request(String method, String url) throws IOException {
         HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         http.setRequestMethod(method);
         http.setRequestProperty("User-Agent", "Nacos-Java-Client:v2.5.1");
@@ -108,15 +133,13 @@ final class HttpApi {
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout(timeoutMillis);
         http.setReadTimeout(timeoutMillis);
-        if (!server.token().isEmpty()) {
-            http.setRequestProperty("Authorization", "Bearer " + server.token());
+        if (http instanceof HttpsURLConnection https) {
+            https.setSSLSocketFactory(sockets);
         }
-        if (!form.isEmpty()) {
-            http.setDoOutput(true);
-            try (OutputStream out = http.getOutputStream()) {
-                out.write(form.getBytes(UTF_8));
-            }
-        }
+        return http;
+    }
+
+    private static byte[] response(HttpURLConnection http) throws IOException {
         int status = http.getResponseCode();
         boolean ok = status == HttpURLConnection.HTTP_OK;
         try (InputStream in = ok ? http.getInputStream() : http.getErrorStream()) {

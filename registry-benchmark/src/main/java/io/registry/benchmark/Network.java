@@ -34,12 +34,15 @@ final class Network implements AutoCloseable {
             Math.max(2, Runtime.getRuntime().availableProcessors() / 2),
             Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     private final ExecutorService httpThreads = Executors.newCachedThreadPool();
+    private final ExecutorService loginThreads =
+            Executors.newFixedThreadPool(2 * Runtime.getRuntime().availableProcessors());
 
     /** @param client its number chooses the member and the source address */
     ManagedChannel channel(Server server, int client, WireCounter wire) {
         InetSocketAddress address = server.member(client).grpc();
-        return NettyChannelBuilder.forAddress(address)
-                .usePlaintext()
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address);
+        Tls tls = server.clients().tls();
+        return (tls == null ? builder.usePlaintext() : builder.sslContext(tls.newGrpcContext()))
                 .eventLoopGroup(loops)
                 .channelFactory(() -> {
                     Channel socket = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
@@ -54,7 +57,7 @@ final class Network implements AutoCloseable {
                 })
                 // The SDK has the default, which announces gzip.
                 .decompressorRegistry(
-                        server.gzip()
+                        server.clients().gzip()
                                 ? DecompressorRegistry.getDefaultInstance()
                                 : DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .directExecutor()
@@ -81,8 +84,14 @@ final class Network implements AutoCloseable {
         return httpThreads;
     }
 
+    /** Has few threads: hundreds in TLS handshakes would starve the event loops, until servers close their connections. */
+    Executor loginThreads() {
+        return loginThreads;
+    }
+
     @Override
     public void close() {
+        loginThreads.shutdownNow();
         httpThreads.shutdownNow();
         loops.shutdownGracefully(100, 3000, TimeUnit.MILLISECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
     }

@@ -172,6 +172,9 @@ final class Options {
                 throw new IllegalArgumentException(option + " (expected: only with the scenario calls)");
             }
         }
+        if (given.test("--login-each") && !runs(ESTATE, MEMORY)) {
+            throw new IllegalArgumentException("--login-each (expected: only with the scenario estate or memory)");
+        }
         if (!nearby.isEmpty() && (!runs(ESTATE) || probes > 0 || processes > 1)) {
             throw new IllegalArgumentException(
                     "--nearby (expected: only with the scenario estate, --probes 0 and one process)");

@@ -1,6 +1,5 @@
 package io.registry.benchmark;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -9,23 +8,18 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * What gets a column of the table: a standalone server, or the members of a cluster.
- *
- * @param token what its clients send as {@code accessToken}; empty for none
- * @param gzip whether its gRPC clients say that they accept gzip
- */
-record Server(String name, List<Member> members, String token, boolean gzip) {
+/** What gets a column of the table: a standalone server, or the members of a cluster. */
+record Server(String name, List<Member> members, ClientSettings clients) {
 
     static final int GRPC_OFFSET = 1000;
     private static final int PORT_MAX = 65_535 - GRPC_OFFSET;
     private static final Pattern ADDRESS = Pattern.compile("(\\[[^\\]]+\\]|[^:\\s]+):(\\d{1,5})");
 
     Server(String name, List<Member> members) {
-        this(name, members, "", true);
+        this(name, members, ClientSettings.DEFAULTS);
     }
 
-    /** Its host is resolved once, so all calls go to the address that was checked. */
+    /** Its host is resolved once, so calls without TLS go to the address that was checked. */
     record Member(InetAddress host, int httpPort) {
 
         InetSocketAddress grpc() {
@@ -33,8 +27,11 @@ record Server(String name, List<Member> members, String token, boolean gzip) {
         }
 
         String authority() {
-            String literal = host.getHostAddress();
-            return (host instanceof Inet6Address ? "[" + literal + "]" : literal) + ":" + httpPort;
+            return withPort(host.getHostAddress());
+        }
+
+        private String withPort(String name) {
+            return (name.contains(":") ? "[" + name + "]" : name) + ":" + httpPort;
         }
     }
 
@@ -76,8 +73,15 @@ record Server(String name, List<Member> members, String token, boolean gzip) {
         return new Server(name, List.copyOf(members));
     }
 
-    Server calledWith(String token, boolean gzip) {
-        return new Server(name, members, token, gzip);
+    Server calledWith(ClientSettings settings) {
+        return new Server(name, members, settings);
+    }
+
+    /** With TLS it has the host as it was given, which the certificate must name. */
+    String authorityOf(Member member) {
+        return clients.tls() == null
+                ? member.authority()
+                : member.withPort(member.grpc().getHostString());
     }
 
     /** Takes any number, so that clients can be spread round robin. */

@@ -27,12 +27,11 @@ final class Worker implements AutoCloseable {
 
     /** Waits until the process has started, and has called the server once. */
     void prepare(Server server, String prefix, Estate.Shape shape) {
-        String members = server.members().stream().map(Server.Member::authority).collect(Collectors.joining(","));
+        String members = server.members().stream().map(server::authorityOf).collect(Collectors.joining(","));
         child.ask(words(
                 "prepare",
                 members,
-                server.token(),
-                server.gzip(),
+                server.clients().encode(),
                 prefix,
                 shape.apps(),
                 shape.services(),
@@ -109,18 +108,18 @@ final class Worker implements AutoCloseable {
 
         private CompletableFuture<?> prepare(List<String> request) {
             // The parent has checked the addresses, and does all the waiting and reporting.
-            Server server = Server.parse("server=" + request.get(1), true)
-                    .calledWith(request.get(2), Boolean.parseBoolean(request.get(3)));
+            Server server =
+                    Server.parse("server=" + request.get(1), true).calledWith(ClientSettings.decode(request.get(2)));
             Target target = new Target(
                     server,
                     new ServerProcesses(List.of(), note -> {}),
-                    request.get(4),
+                    request.get(3),
                     new Network(),
                     Duration.ZERO,
                     new Table(List.of()),
                     line -> {});
             Estate.Shape shape = new Estate.Shape(
-                    number(request, 5), number(request, 6), number(request, 7), number(request, 8), false);
+                    number(request, 4), number(request, 5), number(request, 6), number(request, 7), false);
             Clients clients = new Clients(target, "naming");
             prepared = new Estate(target.prefix(), shape, clients);
             return clients.connect(0, push -> {}).thenAccept(Connection::close);

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BenchmarkIT {
 
-    private static final String PASSWORD = "pass:word&=1";
+    private static final String PASSWORD = "pass:word&=,1";
     private static final String JAVA_AND_SIZES = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
             + " -jar target/registry-benchmark.jar --warm-up 1 --rounds 1 --calls 40 --changes 1 --listeners 3"
             + " --apps 12 --services 3 --follows 3 --instances 2 --starting 1 --probes 2 --redeploy-percent 25"
             + " --redeploy-seconds 0 --redeployments 2 --idle-seconds 1 --warm-up-seconds 0 --floor --processes 2"
-            + " --login ours=nacos:" + PASSWORD;
+            + " --login-each ours --login ours=nacos:" + PASSWORD;
 
     @Test
     void everyScenarioGivesFiguresAndRemovesItsEntries(@TempDir Path directory) throws Exception {
@@ -65,7 +65,7 @@ class BenchmarkIT {
     private static String configurationEntries(Registry registry) throws IOException {
         String token = new HttpApi(
                         Server.parse("ours=" + registry.serverAddr(), false), Runnable::run, Duration.ofMinutes(1))
-                .logIn("nacos", PASSWORD);
+                .logIn(0, "nacos:" + PASSWORD);
         URI search = URI.create("http://" + registry.serverAddr()
                 + "/nacos/v1/cs/configs?search=blur&dataId=&group=&pageNo=1&pageSize=10&accessToken=" + token);
         try (var in = search.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {

@@ -29,6 +29,11 @@ class BenchmarkTest {
             --login faulty=secret     | --login: *** (expected: NAME=USER:PASSWORD
             --login faulty=a:b --token faulty=c | --token: *** (expected: NAME=TOKEN
             --no-gzip other           | --no-gzip: other (expected: the name of a server)
+            --login-each faulty       | --login-each: faulty (expected: the name of a server that has a --login)
+            --scenarios calls --login-each faulty | --login-each (expected: only with the scenario estate or memory)
+            --tls other=ca.pem        | --tls: other=ca.pem (expected: NAME=FILE with the name of a server, each once)
+            --tls faulty=absent.pem   | --tls: absent.pem (expected: a PEM file of certificates)
+            --tls faulty=pom.xml      | --tls: pom.xml (expected: a PEM file of certificates)
             --pids other=1            | --pids: other=1 (expected: NAME=PID[,PID...] with the name of a server)
             --pids faulty=999999999   | --pids: faulty=999999999 (expected: running processes, each once)
             """)

@@ -2,8 +2,10 @@ package io.registry.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -35,8 +37,13 @@ final class FaultyServer implements AutoCloseable {
     private final io.grpc.Server server;
 
     FaultyServer(Fault fault) throws IOException {
+        this(fault, InsecureServerCredentials.create());
+    }
+
+    FaultyServer(Fault fault, ServerCredentials credentials) throws IOException {
         this.fault = fault;
-        this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0))
+        this.server = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), credentials)
                 .directExecutor()
                 .addService(ServerServiceDefinition.builder(Methods.UNARY_SERVICE)
                         .addMethod(Methods.SERVER_UNARY, (call, headers) -> onFirst(call, this::respond))
@@ -50,7 +57,11 @@ final class FaultyServer implements AutoCloseable {
 
     /** Only the gRPC port is open, so this serves no scenario that uses HTTP. */
     String argument() {
-        return "faulty=127.0.0.1:" + (server.getPort() - 1000);
+        return "faulty=127.0.0.1:" + httpPort();
+    }
+
+    int httpPort() {
+        return server.getPort() - 1000;
     }
 
     long count(String requestType) {
