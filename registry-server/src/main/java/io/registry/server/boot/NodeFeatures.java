@@ -79,7 +79,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
         ConfigFeature config = new ConfigFeature(
                 context,
                 heap.longPolls(properties.limits().subscriptionBytes()),
-                capacity.httpLimits.pollBytes(),
+                capacity.httpLimits.polls(),
                 heap.encodedChars());
         HealthFeature health =
                 new HealthFeature(context, properties.healthCheck().newProbe(capacity.checkResolver));

@@ -18,10 +18,10 @@ public final class ConfigFeature implements Feature {
     private final HistoryExpiry historyExpiry;
 
     /** The limits are those of {@link ConfigPolls} and {@link LongTexts}. */
-    public ConfigFeature(NodeContext node, long heldMax, long requestBytesMax, int encodedCharsMax) {
+    public ConfigFeature(NodeContext node, long heldMax, int requestsMax, int encodedCharsMax) {
         this.node = node;
         longTexts = new LongTexts(encodedCharsMax);
-        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestBytesMax);
+        polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestsMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
         MajorityClock majority = new MajorityClock(node.members(), node.clock()::wallMillis);

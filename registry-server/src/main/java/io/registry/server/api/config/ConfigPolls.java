@@ -79,9 +79,6 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     /** The memory for one entry of a poll, excluding its names. */
     private static final long ENTRY_BYTES = 600;
 
-    /** The buffers that Tomcat keeps for an open request, as measured. */
-    private static final long REQUEST_BYTES = 112 * 1024;
-
     /** One in so many open requests is reserved for delayed errors. */
     private static final int REFUSALS_PART = 8;
 
@@ -156,14 +153,12 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
      * Creates the handler.
      *
      * @param heldMax the memory limit for the entries of all waiting polls, in bytes
-     * @param requestBytesMax the memory limit for their open requests
+     * @param requestsMax the limit for their open requests
      */
-    ConfigPolls(
-            ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, long requestBytesMax) {
-        int requests = (int) (requestBytesMax / REQUEST_BYTES);
-        this.pollsMax = requests - requests / REFUSALS_PART;
+    ConfigPolls(ConfigOperator configuration, AccessPolicy policy, DistroTimer timer, long heldMax, int requestsMax) {
+        this.pollsMax = requestsMax - requestsMax / REFUSALS_PART;
         this.pollPermits = new Semaphore(pollsMax);
-        this.refusalPermits = new Semaphore(requests - pollsMax);
+        this.refusalPermits = new Semaphore(requestsMax - pollsMax);
         this.policy = policy;
         this.heldMax = heldMax;
         this.configuration = configuration;

@@ -15,7 +15,7 @@ public record HttpLimits(int connections, long bytes, boolean tls) {
     private static final int TLS_BYTES = 80 * 1024;
 
     /** What Tomcat keeps in addition for an open request, as measured. */
-    private static final int REQUEST_BYTES = 92 * 1024;
+    private static final int REQUEST_BYTES = 64 * 1024;
 
     private static final int STREAMS_MAX = 1_000;
 
@@ -28,9 +28,9 @@ public record HttpLimits(int connections, long bytes, boolean tls) {
         return (int) Math.min(connections, bytes / bytesOf(true));
     }
 
-    /** Returns the memory that the permitted long polls would take without TLS. */
-    public long pollBytes() {
-        return requests() * 3L / 4 * (PLAIN_BYTES + REQUEST_BYTES);
+    /** Returns how many of the open requests may be long polls. */
+    public int polls() {
+        return (int) (requests() * 3L / 4);
     }
 
     public int streams() {

@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TomcatProtocol extends Http11NioProtocol {
 
+    /**
+     * Each open request, so each long poll, holds three times this for its response. The socket's own buffer still gathers
+     * the pieces into one write.
+     */
+    private static final int RESPONSE_BUFFER_BYTES = 1024;
+
+    /** Each open request holds this for the trailers of a chunked body, which no route reads. */
+    private static final int TRAILER_BYTES_MAX = 1024;
+
     private final TomcatEndpoint endpoint;
     private @Nullable HttpParser parser;
     private @Nullable Adapter ownAdapter;
@@ -36,6 +45,12 @@ public final class TomcatProtocol extends Http11NioProtocol {
     private TomcatProtocol(TomcatEndpoint endpoint) {
         super(endpoint);
         this.endpoint = endpoint;
+        setMaxTrailerSize(TRAILER_BYTES_MAX);
+    }
+
+    @Override
+    public int getDesiredBufferSize() {
+        return RESPONSE_BUFFER_BYTES;
     }
 
     /** Call before the start. Spring creates the protocol, so this cannot be an argument of the constructor. */

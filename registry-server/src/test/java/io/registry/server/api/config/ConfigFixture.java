@@ -46,7 +46,7 @@ final class ConfigFixture {
     }
 
     ConfigPolls pollsWithRoom(long bytes) {
-        return new ConfigPolls(configuration, policy(), loop, bytes, 1 << 20);
+        return new ConfigPolls(configuration, policy(), loop, bytes, 9);
     }
 
     AccessPolicy policy() {

@@ -201,7 +201,10 @@ class ConfigLoadIT {
                     http.get("/v1/cs/health").ok();
                 }
             }
-            figure("heap bytes per long poll", (server.heapAfterCollection() - empty) / (double) POLLS);
+            double each = (server.heapAfterCollection() - empty) / (double) POLLS;
+            figure("heap bytes per long poll", each);
+            // The limits count 84 KB, so a Tomcat that takes much more would let polls exhaust the heap.
+            assertThat(each).isLessThan(96 * 1024);
             long begun = System.nanoTime();
             writer.publish("a", "x");
             for (Socket poll : polls) {

@@ -14,7 +14,7 @@ class HttpConnectionsTest {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     /** Room for four connections, but for only two open requests beside two idle ones. */
-    private static final HttpLimits LIMITS = new HttpLimits(4, 270 * 1024, false);
+    private static final HttpLimits LIMITS = new HttpLimits(4, 214 * 1024, false);
 
     private final List<String> closed = new ArrayList<>();
     private final HttpCounters counters = new HttpCounters();
