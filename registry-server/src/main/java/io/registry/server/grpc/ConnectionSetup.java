@@ -10,8 +10,10 @@ import io.registry.proto.payload.AwaitSubscribersRequest;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.proto.payload.ServerPush;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.push.MessageLimit;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -43,6 +45,9 @@ final class ConnectionSetup {
     private final Pushes pushes;
     private final GrpcCounters counters;
     private final MessageLimit assumed;
+
+    /** The processes of an application send the same version and labels. */
+    private final InstanceInterner shared = new InstanceInterner();
 
     /** {@code assumedBytes} is the message limit of clients that declare none. */
     ConnectionSetup(ConnectionManager manager, Pushes pushes, GrpcCounters counters, int assumedBytes) {
@@ -126,19 +131,19 @@ final class ConnectionSetup {
         return announced != null && Boolean.TRUE.equals(announced.get(ability));
     }
 
-    private static ConnectionDetails details(Connection connection, Envelope message, ConnectionSetupRequest setup) {
+    private ConnectionDetails details(Connection connection, Envelope message, ConnectionSetupRequest setup) {
         Map<String, String> labels = new LinkedHashMap<>();
         for (Map.Entry<String, String> label : setup.labels().entrySet()) {
             if (labels.size() < LABELS_MAX) {
-                labels.put(bounded(label.getKey()), bounded(label.getValue()));
+                labels.put(shared.text(bounded(label.getKey())), shared.text(bounded(label.getValue())));
             }
         }
         return new ConnectionDetails(
                 connection.source().declaring(bounded(message.clientIp())),
                 connection.remote().getPort(),
-                bounded(setup.clientVersion()),
+                shared.text(bounded(setup.clientVersion())),
                 labels.getOrDefault(ConnectionSetupRequest.LABEL_APP, "unknown"),
-                labels,
+                shared.metadata(Collections.unmodifiableMap(labels)),
                 connection.openedMillis());
     }
 

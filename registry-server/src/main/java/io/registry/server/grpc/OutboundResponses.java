@@ -25,7 +25,7 @@ final class OutboundResponses {
     private final Executor transport;
     private final Runnable onRoom = this::drain;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Queue<Response> waiting = new ArrayDeque<>();
+    private final Queue<Response> waiting = new ArrayDeque<>(0);
     private long inFlightBytes;
     private long completed;
 

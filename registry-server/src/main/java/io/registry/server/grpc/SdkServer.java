@@ -182,6 +182,8 @@ public final class SdkServer {
                 .flowControlWindow(FLOW_WINDOW_BYTES)
                 .maxInboundMetadataSize(config.transport().headerBytesMax())
                 .maxConcurrentCallsPerConnection(config.transport().callsMax())
+                // IdleWatch finds dead clients sooner, and needs no timer for each connection.
+                .keepAliveTime(Long.MAX_VALUE, TimeUnit.NANOSECONDS)
                 .permitKeepAliveTime(PING_AT_MOST_EVERY.toSeconds(), TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)

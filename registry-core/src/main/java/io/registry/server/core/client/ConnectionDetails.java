@@ -1,7 +1,6 @@
 package io.registry.server.core.client;
 
 import io.registry.server.net.ip.CallerAddress;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -9,7 +8,7 @@ import java.util.Map;
  *
  * @param version the client's name and version, such as {@code Nacos-Java-Client:v2.5.1}
  * @param appName the application's name, or {@code unknown}
- * @param labels in the order sent
+ * @param labels in the order sent; immutable, since connections share them
  * @param connectedMillis the registration time in epoch milliseconds
  */
 public record ConnectionDetails(
@@ -19,10 +18,6 @@ public record ConnectionDetails(
         String appName,
         Map<String, String> labels,
         long connectedMillis) {
-
-    public ConnectionDetails {
-        labels = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(labels));
-    }
 
     /** Returns whether a {@link #version} or a user agent is that of this project's client. */
     public static boolean isOwnClient(String agent) {
