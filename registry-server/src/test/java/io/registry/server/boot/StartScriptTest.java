@@ -223,12 +223,14 @@ class StartScriptTest {
 
     @ParameterizedTest
     @CsvSource({
-        "17.0.15, OpenJDK 64-Bit Server VM, true, true",
-        "21.0.4, OpenJDK 64-Bit Server VM, true, false",
-        "17.0.15, OpenJDK Client VM, false, false"
+        "17.0.15, OpenJDK 64-Bit Server VM, true, true, false",
+        "21.0.4, OpenJDK 64-Bit Server VM, true, false, false",
+        "25.0.1, OpenJDK 64-Bit Server VM, true, false, true",
+        "25.0.1, OpenJDK Server VM, true, false, false",
+        "17.0.15, OpenJDK Client VM, false, false, false"
     })
-    void aJvmGetsOnlyOptionsThatItHas(String version, String name, boolean inlining, boolean refinement)
-            throws Exception {
+    void aJvmGetsOnlyOptionsThatItHas(
+            String version, String name, boolean inlining, boolean refinement, boolean compact) throws Exception {
         variables.put("JVM_VERSION", version);
         variables.put("JVM_NAME", name);
 
@@ -236,6 +238,7 @@ class StartScriptTest {
 
         assertThat(arguments.contains("-XX:FreqInlineSize=")).isEqualTo(inlining);
         assertThat(arguments.contains("-XX:G1ConcRefinementGreenZone=")).isEqualTo(refinement);
+        assertThat(arguments.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compact);
     }
 
     @Test
