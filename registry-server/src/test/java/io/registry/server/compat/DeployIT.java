@@ -60,7 +60,7 @@ class DeployIT {
         Framework.Provider west = start(framework, "west", "127.2.0.1", false);
         Framework.Provider east = start(framework, "east", "127.1.0.1", false);
 
-        try (SteadyCalls calls = new SteadyCalls(framework.startConsumer())) {
+        try (SteadyCalls calls = new SteadyCalls(framework.startConsumer(), Duration.ofMillis(30))) {
             calls.begin(framework.call());
             calls.awaitAnswers(framework.call(), east, ALONE);
 

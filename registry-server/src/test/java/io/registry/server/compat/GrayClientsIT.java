@@ -136,7 +136,7 @@ class GrayClientsIT {
 
     /** Kills the leader after {@code beginning} has sent the promotion to a follower, and repeats the call. */
     private void promoteWhile(String text, List<Client> inside, BiConsumer<TestServer, Runnable> beginning) {
-        TestServer leader = leader();
+        TestServer leader = cluster.leader();
         TestServer follower = without(cluster.nodes(), List.of(leader)).get(0);
         String path = GRAY + "/promote?dataId=" + DATA_ID + "&groupName="
                 + GROUP + "&grayName=some&casMd5=" + ConfigOperator.md5(plain) + "&grayMd5="
@@ -209,18 +209,6 @@ class GrayClientsIT {
     /** The address is only compared; nothing is sent to it. */
     private static String declaring(String address) {
         return "-Dcom.alibaba.nacos.client.local.ip=" + address;
-    }
-
-    private TestServer leader() {
-        return cluster.nodes().stream()
-                .filter(member -> json(member.http()
-                                .get("/v3/admin/core/cluster/member")
-                                .ok())
-                        .valueStream()
-                        .anyMatch(row -> row.path("leader").asBoolean()
-                                && row.path("address").asString().equals(member.address())))
-                .findFirst()
-                .orElseThrow();
     }
 
     private long requests(String type) {

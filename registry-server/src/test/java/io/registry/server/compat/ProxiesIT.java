@@ -372,20 +372,7 @@ class ProxiesIT {
         proxies.add(ReverseProxy.nginx(directory, port, config.replace("SERVER", server.address())));
     }
 
-    /** Returns a block of the manual, on loopback and with the one server in place of each member. */
     private String manual(String language) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "proxies.md"));
-        String block = page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
-        return Pattern.compile("(listen |bind :|port |[0-9.]+:)([89]848)")
-                .matcher(block)
-                .replaceAll(found -> {
-                    int offset = Integer.parseInt(found.group(2)) - 8848;
-                    return switch (found.group(1)) {
-                        case "listen " -> "listen 127.0.0.1:" + (port + offset);
-                        case "bind :" -> "bind 127.0.0.1:" + (port + offset);
-                        case "port " -> "port " + server.port();
-                        default -> "127.0.0.1:" + (server.port() + offset);
-                    };
-                });
+        return ReverseProxy.recipe(language, port, List.of(server, server, server));
     }
 }

@@ -26,6 +26,7 @@ final class SpringFramework implements Framework {
                 "--server.address=" + ip,
                 "--server.port=0",
                 "--spring.cloud.nacos.discovery.metadata.zone=" + zone,
+                "--spring.cloud.nacos.config.nacos.app.conn.labels=zone=" + zone,
                 // By default it serves for ten more seconds, which would hide a wait that ends too early.
                 "--spring.cloud.nacos.discovery.graceful-shutdown-wait-time=0");
         return new Provider(process, ip, process.call("where").get(0));

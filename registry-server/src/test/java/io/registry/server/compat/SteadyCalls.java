@@ -2,6 +2,7 @@ package io.registry.server.compat;
 
 import io.registry.server.testkit.Await;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,24 +16,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class SteadyCalls implements AutoCloseable {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
-    private static final long PAUSE_MILLIS = 30;
 
     /** The latest answer to a command, and how often it has come in a row. */
     private record Streak(String answer, int length) {}
 
     private final DrivenProcess consumer;
+    private final Duration pause;
     private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
     private final Map<List<String>, Streak> streaks = new ConcurrentHashMap<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    SteadyCalls(DrivenProcess consumer) {
+    SteadyCalls(DrivenProcess consumer, Duration pause) {
         this.consumer = consumer;
+        this.pause = pause;
     }
 
     /** Repeats a command from now on. Its first call counts too, so a provider must be listed. */
     void begin(List<String> command) {
-        var unused = caller.scheduleWithFixedDelay(() -> call(command), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = caller.scheduleWithFixedDelay(() -> call(command), 0, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void call(List<String> command) {
@@ -43,7 +45,7 @@ final class SteadyCalls implements AutoCloseable {
                     new Streak(answer, 1),
                     (last, first) -> last.answer().equals(answer) ? new Streak(answer, last.length() + 1) : first);
         } catch (RuntimeException e) {
-            failures.add(e.toString());
+            failures.add(Instant.now() + " " + e);
         }
         count.incrementAndGet();
     }
@@ -65,10 +67,13 @@ final class SteadyCalls implements AutoCloseable {
         return count.get();
     }
 
+    String summary() {
+        return failures.size() + " of " + count + " calls have failed";
+    }
+
     void assertNoFailure() {
         if (!failures.isEmpty()) {
-            throw new AssertionError(
-                    failures.size() + " of " + count + " calls have failed, first: " + failures.get(0));
+            throw new AssertionError(summary() + ", first: " + failures.get(0));
         }
     }
 

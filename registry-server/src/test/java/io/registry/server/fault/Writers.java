@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p><b>Threading</b>: one thread, beside those of its own.
  */
-final class Writers implements AutoCloseable {
+public final class Writers implements AutoCloseable {
 
     private static final int THREADS = 6;
 
@@ -62,20 +62,26 @@ final class Writers implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param members their addresses */
-    Writers(long seed, List<String> members) {
+    public Writers(long seed, List<String> members) {
         this.seeds = new Random(seed);
         this.members = List.copyOf(members);
     }
 
     void start() {
-        for (int i = 0; i < THREADS; i++) {
+        start(THREADS, Duration.ofMillis(150));
+    }
+
+    /** Starts so many threads, each of which pauses for a random time before it turns to another object. */
+    public void start(int count, Duration pauseMax) {
+        for (int i = 0; i < count; i++) {
             Random random = new Random(seeds.nextLong());
-            threads.add(CompletableFuture.runAsync(() -> write(random), task -> new Thread(task, "writer").start()));
+            threads.add(CompletableFuture.runAsync(
+                    () -> write(random, pauseMax), task -> new Thread(task, "writer").start()));
         }
     }
 
     /** Sends further writes to these addresses. */
-    void use(List<String> addresses) {
+    public void use(List<String> addresses) {
         members = List.copyOf(addresses);
     }
 
@@ -87,7 +93,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Returns the time that histories are recorded in. */
-    long micros() {
+    public long micros() {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos);
     }
 
@@ -108,7 +114,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Waits until every member has answered a write of every kind from now on. */
-    void awaitAllKinds() {
+    public void awaitAllKinds() {
         answered.clear();
         try {
             Await.until(
@@ -155,7 +161,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Ends the writes, and adds to the histories what the members store; fails unless they all store the same. */
-    void readFinalState() {
+    public void readFinalState() {
         close();
         members.forEach(this::awaitWrite);
         long time = micros();
@@ -176,7 +182,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Call after {@link #readFinalState}; fails unless all members keep the same versions of every entry. */
-    void compareVersions() {
+    public void compareVersions() {
         for (History history : histories()) {
             if (history.kind == Stored.CONFIGURATION || history.kind == Stored.GRAY_RELEASE) {
                 Map<String, @Nullable JsonNode> kept = new TreeMap<>();
@@ -193,7 +199,7 @@ final class Writers implements AutoCloseable {
     }
 
     /** Ends the writes; returns in words what no order of them explains, and the valid ones that were rejected. */
-    List<String> violations() {
+    public List<String> violations() {
         close();
         List<String> found =
                 new ArrayList<>(rejected.stream().limit(REPORTED_MAX).toList());
@@ -208,7 +214,7 @@ final class Writers implements AutoCloseable {
         return found;
     }
 
-    String summary() {
+    public String summary() {
         return histories().size() + " objects, writes: " + new TreeMap<>(results);
     }
 
@@ -219,13 +225,13 @@ final class Writers implements AutoCloseable {
         threads.forEach(CompletableFuture::join);
     }
 
-    private void write(Random random) {
+    private void write(Random random, Duration pauseMax) {
         while (!closed) {
             History history = current(kind(random), random);
             for (int left = 2 + random.nextInt(2); left > 0 && !history.isFull(); left--) {
                 writeOnce(history, random);
             }
-            WatchedLists.sleep(Duration.ofMillis(random.nextInt(150)));
+            WatchedLists.sleep(Duration.ofMillis(random.nextLong(pauseMax.toMillis())));
         }
     }
 
@@ -303,6 +309,8 @@ final class Writers implements AutoCloseable {
                     .add(history.kind);
         } else if (answer.status() / 100 == 4) {
             rejected.add("a valid write was rejected: " + history.name() + ", " + description + ": " + answer.body());
+        } else {
+            System.out.println("outcome unknown: " + history.name() + ", " + description + ": " + answer.body().strip());
         }
         return result != null;
     }

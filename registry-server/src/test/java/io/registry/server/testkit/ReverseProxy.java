@@ -8,6 +8,8 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,25 @@ public final class ReverseProxy implements AutoCloseable {
 
     private ReverseProxy(Process process) {
         this.process = process;
+    }
+
+    /** Returns a block of {@code docs/proxies.md} for a port of 127.0.0.1, and for three members with equal ports. */
+    public static String recipe(String language, int port, List<TestServer> members) throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "proxies.md"));
+        String block = page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
+        int memberPort = members.get(0).port();
+        return Pattern.compile("(listen |bind :|port |[0-9.]+([0-9]):)([89]848)")
+                .matcher(block)
+                .replaceAll(found -> {
+                    int offset = Integer.parseInt(found.group(3)) - 8848;
+                    return switch (found.group(1)) {
+                        case "listen " -> "listen 127.0.0.1:" + (port + offset);
+                        case "bind :" -> "bind 127.0.0.1:" + (port + offset);
+                        case "port " -> "port " + memberPort;
+                        default ->
+                            members.get(Integer.parseInt(found.group(2)) - 1).host() + ":" + (memberPort + offset);
+                    };
+                });
     }
 
     /** Starts nginx with an {@code http} block and any {@code stream} block, and waits for a port of 127.0.0.1. */

@@ -195,6 +195,20 @@ public final class TestCluster implements AutoCloseable {
         return nodes;
     }
 
+    /** Returns the running node that reports itself as the leader; fails during an election. */
+    public TestServer leader() {
+        return nodes.stream()
+                .filter(TestServer::isRunning)
+                .filter(node -> node.http()
+                        .get("/v3/admin/core/cluster/member")
+                        .data()
+                        .valueStream()
+                        .anyMatch(row -> row.path("leader").asBoolean()
+                                && row.path("address").asString().equals(node.address())))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Returns the addresses of all nodes, with commas between them, as clients are configured. */
     public String addresses() {
         return nodes.stream().map(TestServer::address).collect(Collectors.joining(","));

@@ -1,0 +1,312 @@
+package io.registry.server.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.unboundid.ldap.sdk.LDAPException;
+import io.registry.server.cli.Shell;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.fault.Writers;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.Program;
+import io.registry.server.testkit.ReverseProxy;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestDirectory;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.network.LoopbackNetwork;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The events of a bad day, one after another. Three members require a login, behind the HAProxy of {@code docs/proxies.md}.
+ * Spring Cloud Alibaba and Dubbo applications log in with a directory account, and call each other without retries, while
+ * {@link Writers} write through the proxy. No call may fail, and no acknowledged write may be lost.
+ *
+ * <p>Applications can live on their caches for long, so each phase ends with changes that only the registry can bring them.
+ */
+@Tag("long")
+@Tag("alone")
+class WholeDayIT {
+
+    private static final String RELEASE = "072b05f2";
+    private static final String USER = "shop";
+    private static final String PASSWORD = TestDirectory.password(USER);
+    private static final String ENTRY = "DEFAULT_GROUP/greeter.properties";
+    private static final Duration LOGIN_LIFE = Duration.ofSeconds(30);
+
+    /** A token is accepted for 15 s beyond its life, and its connection would be closed 10 s later. */
+    private static final Duration DIRECTORY_OUTAGE = LOGIN_LIFE.plusSeconds(40);
+
+    private static final Duration WAIT_MAX = Duration.ofMinutes(3);
+
+    private final int proxyPort = Ports.free();
+    private final String proxyAddress = "127.0.0.1:" + proxyPort;
+    private final Http proxied = Http.at("http://" + proxyAddress + "/nacos").asAdministrator();
+    private final List<TestServer> upgraded = new ArrayList<>();
+    private final Map<String, Long> phaseStartMicros = new LinkedHashMap<>();
+    private String greeting = "";
+    private String tokenBeforeOutage = "";
+    private Shell operator;
+
+    @TempDir
+    Path files;
+
+    @AutoClose
+    private TestDirectory directory;
+
+    @AutoClose
+    private CutProxy directoryLink;
+
+    @AutoClose
+    private TestCluster cluster;
+
+    @AutoClose
+    private ReverseProxy proxy;
+
+    @AutoClose
+    private ServiceInUse spring;
+
+    @AutoClose
+    private ServiceInUse dubbo;
+
+    @AutoClose
+    private Writers writers;
+
+    @BeforeEach
+    void startTheRelease() throws IOException, LDAPException {
+        Program.assume("haproxy");
+        assumeTrue(LoopbackNetwork.isThere("127.0.0.2"), "needs all loopback addresses");
+        Path released = ReleasedServer.startScript(RELEASE);
+        directory = new TestDirectory();
+        directory.person(USER, "dev");
+        directoryLink = CutProxy.publishing(
+                Ports.free(), new InetSocketAddress(InetAddress.getLoopbackAddress(), directory.port()));
+        cluster = TestCluster.forkOn(
+                new LoopbackNetwork(Ports::free),
+                3,
+                node -> {
+                    upgraded.add(node);
+                    return node.startedBy(released);
+                },
+                TestDirectory.options(
+                        directoryLink.port(),
+                        "--registry.access.mode=required",
+                        "--registry.access.trusted-proxies=127.0.0.1",
+                        "--registry.access.group-roles=dev=apps",
+                        "--registry.access.external-session-life=" + LOGIN_LIFE.toSeconds() + "s"));
+        proxy = startProxy();
+        proxied.post("/v3/auth/permission", "role", "apps", "resource", "public:*:*", "action", "rw")
+                .ok();
+        operator = new Shell(
+                Map.of(ServerOptions.SERVER, cluster.addresses(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+        spring = new ServiceInUse(
+                new SpringFramework(
+                        proxyAddress,
+                        "--spring.cloud.nacos.username=" + USER,
+                        "--spring.cloud.nacos.password=" + PASSWORD),
+                operator);
+        dubbo = new ServiceInUse(
+                new DubboFramework(proxyAddress + "?username=" + USER + "&password=" + PASSWORD, proxied, files),
+                operator);
+        writers = new Writers(1, List.of(proxyAddress));
+    }
+
+    @Test
+    void noCallFailsAndNoWriteIsLost() {
+        phase("the applications start", this::startApplications);
+        phase("one member is upgraded", () -> upgrade(0));
+        phase("the upgrade is completed", this::completeUpgrade);
+        phase("the providers are redeployed", this::redeploy);
+        phase("a gray release is promoted", this::promoteGrayRelease);
+        phase("the proxy restarts", this::restartProxy);
+        phase("the leader is killed", this::killLeader);
+        phase("the killed member is back", cluster::heal);
+        phase("the directory is down", this::cutDirectory);
+        phase("the directory is back", this::restoreDirectory);
+
+        writers.use(cluster.nodes().stream().map(TestServer::address).toList());
+        writers.readFinalState();
+        writers.compareVersions();
+        assertThat(writers.violations())
+                .as("lost or rejected writes; the phases began at these microseconds: %s", phaseStartMicros)
+                .isEmpty();
+        assertNoFailedCall();
+        System.out.println("no write is lost; " + counts());
+    }
+
+    private void phase(String name, Executable events) {
+        phaseStartMicros.put(name, writers.micros());
+        System.out.println(Instant.now() + " " + name + "; so far " + counts());
+        try {
+            events.execute();
+            assertChangesArrive();
+            assertNoFailedCall();
+        } catch (Throwable e) {
+            throw new AssertionError("in the phase \"" + name + "\" (" + counts() + "): " + e.getMessage(), e);
+        }
+    }
+
+    private void assertChangesArrive() {
+        writers.awaitAllKinds();
+        services().forEach(ServiceInUse::switchOver);
+        greeting = "phase-" + phaseStartMicros.size();
+        operator.ok("config put " + ENTRY + " --text greeting=" + greeting);
+        awaitGreeting(spring.east(), greeting);
+        awaitGreeting(spring.west(), greeting);
+    }
+
+    private void startApplications() {
+        services().forEach(ServiceInUse::start);
+        writers.start(2, Duration.ofMillis(1500));
+    }
+
+    private void upgrade(int number) {
+        TestServer old = cluster.node(number);
+        old.stop();
+        cluster.replace(old, upgraded.get(number));
+        cluster.node(number).restart();
+    }
+
+    private void completeUpgrade() {
+        upgrade(1);
+        Set<String> lost = connections(cluster.node(2));
+        upgrade(2);
+        assertThat(operator.ok("upgrade finalize")).contains("feature level " + FeatureLevel.SUPPORTED);
+        awaitExpiry(lost);
+    }
+
+    private void redeploy() {
+        proxied.newUser("deployer", "*:*:*", "operate,discover");
+        DeployGuide guide = new DeployGuide(
+                proxyAddress, operator.ok("token create drain --owner deployer").strip());
+        services().forEach(service -> service.redeploy(guide));
+    }
+
+    private void promoteGrayRelease() {
+        operator.ok("config gray start " + ENTRY + " canary --labels zone=east --text greeting=gray");
+        awaitGreeting(spring.east(), "gray");
+        assertThat(spring.west().process().call("greeting")).containsExactly(greeting);
+
+        operator.ok("config gray promote " + ENTRY + " canary");
+        awaitGreeting(spring.west(), "gray");
+        assertThat(spring.east().process().call("greeting")).containsExactly("gray");
+    }
+
+    private void restartProxy() throws IOException {
+        Set<String> lost = publishers();
+        proxy.close();
+        proxy = startProxy();
+        awaitExpiry(lost);
+    }
+
+    private void cutDirectory() {
+        tokenBeforeOutage = proxied.login(USER, PASSWORD);
+        directoryLink.cut();
+        Instant end = Instant.now().plus(DIRECTORY_OUTAGE);
+        await("the outage has outlasted every login", () -> Instant.now().isAfter(end));
+        proxied.anonymous()
+                .form("username", USER, "password", PASSWORD)
+                .post("/v3/auth/user/login")
+                .expect(503);
+        cluster.nodes().forEach(member -> queryWithOldToken(member).ok());
+    }
+
+    private void restoreDirectory() {
+        directoryLink.restore();
+        for (TestServer member : cluster.nodes()) {
+            await(
+                    member.address() + " demands a new login",
+                    () -> queryWithOldToken(member).statusCode() == 403);
+        }
+    }
+
+    private Http.Response queryWithOldToken(TestServer member) {
+        return member.http().bearer(tokenBeforeOutage).get("/v1/ns/instance/list", "serviceName", spring.name());
+    }
+
+    private void killLeader() {
+        TestServer leader = cluster.leader();
+        Set<String> lost = connections(leader);
+        leader.kill();
+        awaitExpiry(lost);
+    }
+
+    /** The instances of lost connections stay listed for a while, which would hide a provider that fails to return. */
+    private void awaitExpiry(Set<String> lost) {
+        assertThat(lost).as("the connections that were lost").isNotEmpty();
+        await("the instances of " + lost + " expire", () -> Collections.disjoint(publishers(), lost));
+    }
+
+    private static Set<String> connections(TestServer member) {
+        return Set.copyOf(
+                member.http().get("/v3/admin/core/loader/current").data().propertyNames());
+    }
+
+    /** Returns the ids of the connections that any running member lists a provider for. */
+    private Set<String> publishers() {
+        Set<String> ids = new HashSet<>();
+        for (TestServer member :
+                cluster.nodes().stream().filter(TestServer::isRunning).toList()) {
+            for (ServiceInUse service : services()) {
+                String[] name = service.name().split("@@", 2);
+                member.http()
+                        .get("/v3/admin/ns/client/service/publisher/list", "groupName", name[0], "serviceName", name[1])
+                        .data()
+                        .forEach(row -> ids.add(row.required("clientId").asString()));
+            }
+        }
+        return ids;
+    }
+
+    private void awaitGreeting(Framework.Provider provider, String text) {
+        await(
+                provider.host() + " has the greeting " + text,
+                () -> provider.process().call("greeting").contains(text));
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        Await.until(what, WAIT_MAX, Duration.ofSeconds(1), () -> {
+            assertNoFailedCall();
+            return condition.getAsBoolean();
+        });
+    }
+
+    private void assertNoFailedCall() {
+        services().forEach(ServiceInUse::assertNoFailure);
+    }
+
+    private ReverseProxy startProxy() throws IOException {
+        return ReverseProxy.haproxy(files, proxyPort, ReverseProxy.recipe("haproxy", proxyPort, cluster.nodes()));
+    }
+
+    private List<ServiceInUse> services() {
+        return List.of(spring, dubbo);
+    }
+
+    private String counts() {
+        return spring + "; " + dubbo + "; " + writers.summary();
+    }
+}
