@@ -336,7 +336,7 @@ enum Stored {
     },
 
     /** The state is whether it is an administrator. */
-    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|nobody was deleted") {
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             if (!removes(presumed, random)) {
@@ -347,10 +347,7 @@ enum Stored {
             }
             return switch (random.nextInt(3)) {
                 case 0 ->
-                    new Write(
-                            "delete",
-                            new Request("DELETE", "/v3/auth/user", key(object)),
-                            state -> state.equals(ABSENT) ? declined(state) : done(ABSENT));
+                    new Write("delete", new Request("DELETE", "/v3/auth/user", key(object)), state -> done(ABSENT));
                 case 1 ->
                     new Write(
                             "promote",
@@ -529,7 +526,9 @@ enum Stored {
         if (Pattern.compile(declining).matcher(answer.body()).find()) {
             return DECLINED;
         }
-        return answer.status() == 200 ? DONE : null;
+        // For an absent external user, version 1.0.0 answers "ok", and later ones refuse. Both say that it is absent
+        // now.
+        return answer.status() == 200 || answer.body().contains("nobody was deleted") ? DONE : null;
     }
 
     /** Publishes a text, by compare-and-set unless the expected MD5 is {@link #ABSENT}. That always creates an absent entry. */

@@ -310,7 +310,8 @@ public final class Writers implements AutoCloseable {
         } else if (answer.status() / 100 == 4) {
             rejected.add("a valid write was rejected: " + history.name() + ", " + description + ": " + answer.body());
         } else {
-            System.out.println("outcome unknown: " + history.name() + ", " + description + ": " + answer.body().strip());
+            System.out.println("outcome unknown: " + history.name() + ", " + description + ": "
+                    + answer.body().strip());
         }
         return result != null;
     }
