@@ -64,7 +64,10 @@ final class ProviderDiscovery {
         });
     }
 
-    /** Returns the discovery document and the keys, each in one line. */
+    /**
+     * Loads the keys, because an outage must not find this member without one that another has accepted. Returns the
+     * discovery document and the keys, each in one line.
+     */
     String probe() throws IOException {
         load(problem != null);
         String failure = problem;
@@ -148,15 +151,13 @@ final class ProviderDiscovery {
         }
     }
 
-    private synchronized void load(boolean withKeys) {
+    private synchronized void load(boolean withDocument) {
         try {
-            OIDCProviderMetadata metadata = metadata(client.get(
-                    URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration")));
-            if (!withKeys && published != null) {
-                return;
-            }
-            JWKSet keys = JWKSet.parse(client.get(metadata.getJWKSetURI())).toPublicJWKSet();
             Published before = published;
+            URI document = URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
+            OIDCProviderMetadata metadata =
+                    withDocument || before == null ? metadata(client.get(document)) : before.metadata();
+            JWKSet keys = JWKSet.parse(client.get(metadata.getJWKSetURI())).toPublicJWKSet();
             if (before != null && problem == null && before.keys().equals(keys)) {
                 keys = before.keys();
             } else {

@@ -4,7 +4,13 @@ import static io.registry.server.e2e.access.SignIns.assertAnswer;
 import static io.registry.server.e2e.access.SignIns.json;
 import static io.registry.server.e2e.access.SignIns.token;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
@@ -12,7 +18,7 @@ import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
-import java.nio.file.Files;
+import java.io.File;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -103,10 +109,13 @@ class HangingLoginSourcesTest {
                         "--registry.access.group-roles=ops=ROLE_ADMIN",
                         "--registry.access.external-session-life=10s"))) {
             SignIns at = new SignIns(server);
+            JWK next = new ECKeyGenerator(Curve.P_256).keyID("rotated").generate();
+            provider.replace("jwks", new JWKSet(List.of(provider.key(), next)).toString());
+            File saved = server.dataDirectory().resolve("oidc-last-contact").toFile();
             Await.until(
-                    "the keys are saved",
+                    "a key that no caller has used is saved",
                     SOON,
-                    () -> Files.exists(server.dataDirectory().resolve("oidc-last-contact")));
+                    () -> saved.exists() && contentOf(saved).contains("rotated"));
             provider.network().silence();
             Await.until(
                     "the outage is a problem",
@@ -119,7 +128,8 @@ class HangingLoginSourcesTest {
                     .contains("registry_access_source_up{source=\"oidc\"} 0.0");
             // The allowance for clocks has just ended.
             long expiry = Instant.now().getEpochSecond() - 30;
-            String jwt = provider.jwt(provider.claims("app", "ops").claim("exp", expiry));
+            String jwt =
+                    TestProvider.sign(provider.claims("app", "ops").claim("exp", expiry), next, JWSAlgorithm.ES256);
             assertThat(at.register(jwt).resultCode()).isEqualTo(200);
 
             server.stop();
