@@ -137,7 +137,7 @@ export function removal(path, params, effect, reversible = false) {
       // The deletion of a user goes on to say what is left of them.
       done: ({data}) => {
         const left = /^delete user ok! (.+)/.exec(data)?.[1];
-        if (left) announce(html`<span>${t('done', t('remove'), params.username)} ${left}</span>`, false);
+        if (left) announce(html`<span>${t('done', t('remove'), String(params.username))} ${left}</span>`, false);
       },
     }),
   );
