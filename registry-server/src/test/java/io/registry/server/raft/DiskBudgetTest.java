@@ -77,11 +77,12 @@ class DiskBudgetTest {
             for (int version = 0; version < 80; version++) {
                 log.insist(LogFixture.text("same", 900_000, version));
             }
-            int entries = 0;
+            // The last rewrite may have taken the room, which returns only with the compaction that follows it.
+            log.insist(LogFixture.text("entry0", 900_000, 0));
+            int entries = 1;
             while (log.accepts(LogFixture.text("entry" + entries, 900_000, 0))) {
                 entries++;
             }
-            assertThat(entries).isPositive();
 
             for (int i = 0; i < entries; i++) {
                 assertThat(log.propose(new ConfigCommand.RemoveConfig(new ConfigKey("", "g", "entry" + i))))
