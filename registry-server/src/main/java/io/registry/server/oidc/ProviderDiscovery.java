@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads the provider's endpoints and keys in the background. The last ones stay in use while it is down.
  *
- * <p><b>Threading</b>: thread-safe. Loads run one at a time, on the scheduler or in a probe.
+ * <p><b>Threading</b>: thread-safe. Only the scheduler's one thread loads and publishes; a probe waits for it.
  */
 final class ProviderDiscovery {
 
@@ -69,7 +69,7 @@ final class ProviderDiscovery {
      * discovery document and the keys, each in one line.
      */
     String probe() throws IOException {
-        load(problem != null);
+        runOnScheduler(() -> load(problem != null));
         String failure = problem;
         Published known = published;
         if (failure != null || known == null) {
@@ -78,7 +78,22 @@ final class ProviderDiscovery {
         return known.metadata().toJSONObject().toJSONString() + "\n" + known.keys();
     }
 
-    synchronized void recall(String memo) {
+    void recall(String memo) {
+        runOnScheduler(() -> publishSaved(memo));
+    }
+
+    private void runOnScheduler(Runnable task) {
+        try {
+            scheduler.submit(task).get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("loading the OIDC keys failed", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable("the server is stopping");
+        }
+    }
+
+    private void publishSaved(String memo) {
         try {
             if (published == null) {
                 String[] lines = memo.split("\n", 2);
@@ -151,7 +166,7 @@ final class ProviderDiscovery {
         }
     }
 
-    private synchronized void load(boolean withDocument) {
+    private void load(boolean withDocument) {
         try {
             Published before = published;
             URI document = URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
