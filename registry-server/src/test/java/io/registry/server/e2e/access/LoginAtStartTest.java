@@ -24,6 +24,7 @@ class LoginAtStartTest {
         try (TestDirectory directory = new TestDirectory();
                 TestServer server =
                         TestServer.start(TestDirectory.options(directory.port(), "--registry.access.mode=required"))) {
+            String namesake = directory.person("nacos");
             Http http = server.http();
             server.stop();
             server.deleteData();
@@ -35,7 +36,10 @@ class LoginAtStartTest {
                 assertThat(statuses).isSubsetOf(200, 503);
                 return statuses.equals(List.of(200, 200, 200));
             });
-            assertThat(directory.binds(TestDirectory.READER)).isZero();
+            assertThat(directory.binds(namesake)).isZero();
+
+            http.post("/v1/auth/login", "username", "nacos", "password", "not-the-local-one");
+            assertThat(directory.binds(namesake)).as("another password goes there").isOne();
         }
     }
 
