@@ -36,7 +36,8 @@ export function lacksLogin(failure) {
  * @param {number} status @param {any} body @returns {Result<any>}
  */
 export function unwrap(status, body) {
-  if (status === 200 && !body.code) return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable};
+  if (status === 200 && !body.code)
+    return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable, remaining: body.remaining};
   const message = body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body);
   const failure = {status, code: body.code, message};
   if (lacksLogin(failure)) endSession(true);

@@ -10,7 +10,7 @@
 
 /**
  * @template T
- * @typedef {{data?: T, failure?: Failure, unreachable?: string[]}} Result Empty while loading.
+ * @typedef {{data?: T, failure?: Failure, unreachable?: string[], remaining?: string[]}} Result Empty while loading.
  */
 
 /**

@@ -135,8 +135,8 @@ export function removal(path, params, effect, reversible = false) {
       calls: () => ({method: 'DELETE', path, params}),
       undo: reversible ? () => ({method: 'POST', path, params}) : undefined,
       // The deletion of a user goes on to say what is left of them.
-      done: ({data}) => {
-        const left = /^delete user ok! (.+)/.exec(data)?.[1];
+      done: ({remaining}) => {
+        const left = remaining?.join(' ');
         if (left) announce(html`<span>${t('done', t('remove'), String(params.username))} ${left}</span>`, false);
       },
     }),

@@ -1,5 +1,6 @@
 package io.registry.server.auth;
 
+import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
@@ -80,7 +81,7 @@ public final class UserDeletion {
         Account.External stored = account == null ? null : account.external();
         Set<String> subjects = new TreeSet<>();
         Set<String> similar = similarAccounts(before, name);
-        if (stored != null && stored.source().equals(PROVIDER)) {
+        if (stored != null && stored.source().equals(PROVIDER) && !stored.id().isEmpty()) {
             subjects.add(stored.id());
         }
         for (Bearer bearer : bearers(name)) {
@@ -144,9 +145,14 @@ public final class UserDeletion {
 
     /** Only the directory knows a changed name, or another attribute that its filter takes. */
     private Optional<String> directoryAccount(Accounts all, String typed) {
+        try {
         return Optional.ofNullable(external.passwordSource())
                 .flatMap(source -> Optional.ofNullable(source.idOf(typed)).map(id -> all.external(source.name(), id)))
                 .map(Account::name);
+        } catch (RegistryException e) {
+            throw new RegistryException(e.code(), "username: " + UntrustedText.truncate(typed)
+                + " (expected: a name in the list of users, which needs no directory); nobody was deleted, because " + e.getMessage());
+        }
     }
 
     private static List<String> leftovers(Accounts all, String name, Set<String> similar) {

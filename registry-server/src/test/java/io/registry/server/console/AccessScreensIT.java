@@ -26,6 +26,7 @@ class AccessScreensIT extends BrowserSuite {
             admin.call("POST", "admin/core/namespace?namespaceId=prod&namespaceName=Production");
             admin.call("POST", "auth/role/definition?role=operators");
             admin.call("POST", "auth/account?source=ldap&username=mei");
+            admin.call("POST", "auth/account?source=oidc&username=mei");
             admin.reader("typo", "Production:*:*");
             admin.register("orders", "127.0.1.1", "&namespaceId=prod&healthy=false");
             admin.register("hidden", "127.0.1.1", "");
@@ -52,6 +53,11 @@ class AccessScreensIT extends BrowserSuite {
             page.locator("dialog [type=password]").fill("long-enough");
             tab.confirm().row("olga").waitFor();
             check(tab, language + "-users");
+
+            tab.row("oidc/mei").locator("button").last().click();
+            assertThat(tab.confirm().row("oidc/mei")).hasCount(0);
+            assertThat(page.locator(".toast")).containsText("Users with a similar name remain: ldap/mei.");
+            check(tab, language + "-deleted-user");
 
             tab.row("olga").locator("a").click();
             assertThat(page.locator("h1")).hasText("olga");

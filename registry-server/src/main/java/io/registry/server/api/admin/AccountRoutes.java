@@ -95,6 +95,13 @@ final class AccountRoutes {
 
     record KeyRow(String id, long createdAt, long validUntil) {}
 
+    /** The envelope of either version, with sentences on the access that remains, if any. */
+    record UserDeleted(
+            int code,
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String message,
+            String data,
+            @Nullable List<String> remaining) {}
+
     private enum Version {
         V1,
         V3;
@@ -238,13 +245,15 @@ final class AccountRoutes {
     }
 
     private Operation deleteUserOperation(Version version) {
-        return version.write("Deletes a user.", this::delete).params(USER);
+        return Operation.of("Deletes a user.", call -> delete(call, version)).params(USER).returnsBare(UserDeleted.class);
     }
 
-    private String delete(HttpCall call) {
+    private Response delete(HttpCall call, Version version) {
         String name = call.params().get(USER);
         call.await(deletion.catchUp());
-        return ("delete user ok! " + String.join(" ", call.await(deletion.delete(name)))).strip();
+        List<String> remaining = call.await(deletion.delete(name));
+        boolean v1 = version == Version.V1;
+        return RecordJson.bare(new UserDeleted(v1 ? 200 : 0, v1 ? null : "success", "delete user ok!", remaining.isEmpty() ? null : remaining));
     }
 
     private Operation bindOperation(Version version) {

@@ -217,7 +217,9 @@ class CompanyLoginTest {
         assertAnswer(delete("nobody"), 200, "\"delete user ok!\"");
         assertAnswer(at.list(login), 200, "");
 
-        assertAnswer(delete("ldap/Lea"), 200, "remain: deploy of nacos. Users with a similar name remain: oidc/lea.");
+        JsonNode deleted = json(delete("ldap/Lea"));
+        assertThat(deleted.path("data").asString()).isEqualTo("delete user ok!");
+        assertThat(deleted.path("remaining").toString()).contains("remain: deploy of nacos.", "Users with a similar name remain: oidc/lea.");
         assertAnswer(at.list(login), 403, "");
         assertThat(admin.get("/v3/auth/token/list").ok()).contains("\"creator\":\"ldap/lea\"");
     }

@@ -76,6 +76,13 @@ class HangingLoginSourcesTest {
                 for (String token : List.of(external, jwt, provider.jwt(provider.claims("new", "ops")))) {
                     assertThat(at.register(token).resultCode()).isEqualTo(200);
                 }
+
+                String delete = "/v3/auth/user?username=";
+                assertAnswer(at.as(local, "DELETE", delete + "alice"), 400, "such as ldap/alice");
+                assertAnswer(at.as(local, "DELETE", delete + "ldap/Alice"), 200, "delete user ok!");
+                assertThat(at.register(external).errorCode()).isEqualTo(403);
+                link.cut();
+                assertAnswer(at.as(local, "DELETE", delete + "renamed"), 503, "nobody was deleted");
             }
         }
     }
