@@ -45,6 +45,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The scheduled backups of {{ $labels.instance }} fail or are overdue"
+      - alert: RegistryLoginSourceDown
+        expr: min_over_time(registry_access_source_up[2m]) == 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to reach its {{ $labels.source }} login source: applications that use it may not start"
       - alert: RegistryNotServing
         expr: registry_ready == 0
         for: 1m

@@ -49,6 +49,7 @@ tests:
       - {series: 'registry_services_down', values: 0x20 1x20}
       - {series: 'registry_problem_severity{kind="unhealthy"}', values: 1x20 2x20}
       - {series: 'registry_loss_guard_held', values: 0x20 9x20}
+      - {series: 'registry_access_source_up{source="ldap"}', values: 1x20 0x20}
       - {series: 'registry_loop_busy_seconds_total', values: 0+30x20 655+55x20}
       - {series: 'registry_problems{kind="no-majority"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="changes-refused"}', values: 0x20 1x20}
@@ -79,6 +80,7 @@ tests:
           - {labels: '{alertname="RegistryStateStale"}', value: 1}
           - {labels: '{alertname="RegistryOtherCluster"}', value: 1}
           - {labels: '{alertname="RegistryBackup"}', value: 1}
+          - {labels: '{alertname="RegistryLoginSourceDown"}', value: 1}
           - {labels: '{alertname="RegistryNotServing"}', value: 1}
           - {labels: '{alertname="RegistryManyServicesDown"}', value: 1}
           - {labels: '{alertname="RegistryServiceUnhealthy"}', value: 1}

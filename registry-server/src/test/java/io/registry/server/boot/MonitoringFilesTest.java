@@ -2,10 +2,12 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -53,18 +55,20 @@ class MonitoringFilesTest {
     /** By metric: its labels, each as "name" and as "name=value". */
     private static final Map<String, Set<String>> REPORTED = new HashMap<>();
 
-    /** Some metrics exist only with TLS, backups, a mirror or an outage. */
+    /** Some metrics exist only with TLS, backups, a mirror, a login source or an outage. */
     @BeforeAll
-    static void scrape(TestServer mirrored, @TempDir Path directory) throws IOException {
+    static void scrape(TestServer mirrored, @TempDir Path directory) throws IOException, LDAPException {
         TestCertificates.Pair pair = TestCertificates.in(directory).issue("server");
         try (DatagramSocket subscriber = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-                TestServer server = TestServer.start(
+                TestDirectory ldap = new TestDirectory();
+                TestServer server = TestServer.start(TestDirectory.options(
+                        ldap.port(),
                         "--registry.tls.grpc=optional",
                         "--registry.tls.certificate=" + pair.certificate(),
                         "--registry.tls.private-key=" + pair.key(),
                         "--registry.backup.directory=" + directory.resolve("backups"),
                         "--registry.mirror.servers=" + mirrored.address(),
-                        "--registry.mirror.namespaces=monitoring")) {
+                        "--registry.mirror.namespaces=monitoring"))) {
             send(server, "POST", "/v1/ns/instance?serviceName=idle&ip=127.0.0.7&port=80&weight=0");
             Await.until("the outage is reported", Duration.ofSeconds(60), () -> {
                 send(
