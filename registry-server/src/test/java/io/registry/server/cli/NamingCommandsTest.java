@@ -76,6 +76,25 @@ class NamingCommandsTest {
         assertThat(shell.ok("instances G1@@orders")).contains("serving  7.0     a=b");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "disable orders 127.61.0.2:80",
+                "enable orders 127.61.0.2:80",
+                "traffic set orders",
+                "traffic unset orders",
+                "traffic set-default --nearby",
+                "traffic unset-default"
+            })
+    void anEmptyVariableChangesNothingInTheDefaultNamespace(String command) {
+        Shell undefined = shell.with("REGISTRY_CLI_NAMESPACE", "");
+        String rules = undefined.ok("traffic list");
+
+        assertThat(undefined.run(command).is(2).err()).contains("REGISTRY_CLI_NAMESPACE: set but empty");
+
+        assertThat(undefined.ok("traffic list")).isEqualTo(rules);
+    }
+
     @Test
     void aDrainWaitsForTheLastSubscriber(TestServer server) {
         client.register("orders", "127.61.0.3", 80);

@@ -36,10 +36,7 @@ abstract class ConfigCommand implements Subcommand {
         return new EntryStore(new ConfigClient(server.connect(terminal)), "");
     }
 
-    /** A change, or its review, must not fall back to the default server or namespace by accident. */
     final EntryStore storeToChange(Terminal terminal, String message) throws UsageError, IOException {
-        server.refuseEmpty(terminal);
-        namespace.refuseEmpty(terminal);
-        return new EntryStore(new ConfigClient(server.connect(terminal)), message);
+        return new EntryStore(new ConfigClient(server.connectToChange(terminal, namespace)), message);
     }
 }

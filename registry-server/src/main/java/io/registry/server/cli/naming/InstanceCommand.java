@@ -100,7 +100,7 @@ public abstract class InstanceCommand extends ServiceCommand {
     public static final class Disable extends InstanceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            RemoteServer server = options.connect(terminal);
+            RemoteServer server = options.connectToChange(terminal, namespace);
             JsonNode known = server.call(aboutInstance(terminal, "GET", "explain"));
             if (!known.path("instance").isObject()) {
                 throw new CommandFailure(Json.required(known, "text"));
@@ -123,7 +123,7 @@ public abstract class InstanceCommand extends ServiceCommand {
     public static final class Enable extends InstanceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            RemoteServer server = options.connect(terminal);
+            RemoteServer server = options.connectToChange(terminal, namespace);
             for (JsonNode override : overrides(terminal, server)) {
                 if (Json.text(override, "enabled").equals("false")) {
                     rewrite(terminal, server, override, false);

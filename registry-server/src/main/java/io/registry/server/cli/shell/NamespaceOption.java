@@ -15,7 +15,7 @@ public final class NamespaceOption {
             description = "Default: $" + VARIABLE + ", or public.")
     private String namespace = "";
 
-    public void refuseEmpty(Terminal terminal) throws UsageError {
+    void refuseEmpty(Terminal terminal) throws UsageError {
         terminal.refuseEmpty(namespace, VARIABLE, "the id of a namespace, such as public");
     }
 

@@ -72,6 +72,13 @@ public final class ServerOptions {
         return connect(terminal, false);
     }
 
+    /** A change in a namespace, or its review, must not fall back to the default server or namespace by accident. */
+    public RemoteServer connectToChange(Terminal terminal, NamespaceOption namespace) throws UsageError, IOException {
+        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
+        namespace.refuseEmpty(terminal);
+        return connect(terminal);
+    }
+
     /** For calls that need a login in every access mode, so that no denial is recorded first. */
     public RemoteServer logIn(Terminal terminal) throws UsageError, IOException {
         return connect(terminal, true);
@@ -115,10 +122,6 @@ public final class ServerOptions {
                     (token.isEmpty() ? TOKEN : "--token") + ": malformed (expected: printable ASCII without spaces)");
         }
         return value.isEmpty() ? null : () -> "Bearer " + value;
-    }
-
-    public void refuseEmpty(Terminal terminal) throws UsageError {
-        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
     }
 
     /** With a CA file every address uses TLS, so that a forgotten scheme sends no login in the clear. */

@@ -16,7 +16,7 @@ class ServerUrlTest {
         Terminal terminal =
                 new Terminal(System.in, System.out, System.err, Map.of(ServerOptions.SERVER, " "), Set.of());
 
-        assertThatThrownBy(() -> new ServerOptions().refuseEmpty(terminal))
+        assertThatThrownBy(() -> new ServerOptions().connectToChange(terminal, new NamespaceOption()))
                 .hasMessageStartingWith("REGISTRY_CLI_SERVER: set but empty");
     }
 
