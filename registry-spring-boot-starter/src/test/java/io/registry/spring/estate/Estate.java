@@ -98,16 +98,9 @@ final class Estate implements AutoCloseable {
             } else {
                 suffer(fault, lasts);
                 now = leaving.name() + " leaves after " + fault;
-                remove(leaving);
-                leaving.application().close();
-                awaitSettled();
+                stop(leaving);
             }
-            Member coming = start(leaving.number(), leaving.place().service());
-            follow(coming);
-            // Before it calls anybody, as an application that has just started.
-            awaitKnown(List.of(coming), SETTLED_MAX);
-            add(coming);
-            awaitSettled();
+            startSuccessor(leaving);
         }
     }
 
@@ -116,6 +109,18 @@ final class Estate implements AutoCloseable {
         now = fault + " for " + time.toMillis() + " ms";
         registry.suffer(fault, time, () -> {});
         awaitSettled();
+    }
+
+    /** Replaces one application while the registry is well. */
+    void redeployOne() {
+        Member leaving = oneOfSeveral();
+        now = leaving.name() + " is redeployed";
+        stop(leaving);
+        startSuccessor(leaving);
+    }
+
+    FaultyRegistry registry() {
+        return registry;
     }
 
     /** Returns what applications should not have seen. */
@@ -134,6 +139,21 @@ final class Estate implements AutoCloseable {
             lock.unlock();
         }
         registry.close();
+    }
+
+    private void stop(Member leaving) {
+        remove(leaving);
+        leaving.application().close();
+        awaitSettled();
+    }
+
+    private void startSuccessor(Member leaving) {
+        Member coming = start(leaving.number(), leaving.place().service());
+        follow(coming);
+        // Before it calls anybody, as an application that has just started.
+        awaitKnown(List.of(coming), SETTLED_MAX);
+        add(coming);
+        awaitSettled();
     }
 
     private Member start(int number, String service) {

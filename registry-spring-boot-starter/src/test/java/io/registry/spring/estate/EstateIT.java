@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
  */
 class EstateIT {
 
+    private final int minutes = Integer.getInteger("tests.estate.minutes", 60);
+
     @Test
     @Tag("long")
     void callsFindAnInstanceWhileTheRegistryIsFrozenOrKilled() {
@@ -27,12 +29,33 @@ class EstateIT {
     @Tag("long")
     void callsFindAnInstanceWhateverHappensToTheRegistry() {
         long seed = Long.getLong("tests.estate.seed", System.nanoTime());
-        int minutes = Integer.getInteger("tests.estate.minutes", 60);
         System.out.println("by chance: -Dtests.estate.seed=" + seed + " -Dtests.estate.minutes=" + minutes);
         try (Estate estate = new Estate(20, seed)) {
             estate.suffer(Duration.ofMinutes(minutes));
 
             assertThat(estate.failures()).isEmpty();
+        }
+    }
+
+    /** There are no faults here, because each restart would hide a leak. */
+    @Test
+    @Tag("long")
+    void resourcesLevelOffUnderChurn() {
+        Duration period = Duration.ofMinutes(minutes).dividedBy(ResourceUse.SAMPLES);
+        try (Estate estate = new Estate(20, 1)) {
+            Churn churn = new Churn(estate.registry());
+            ResourceUse use = new ResourceUse(estate.registry());
+            for (int sample = 0; sample < ResourceUse.SAMPLES; sample++) {
+                long end = System.nanoTime() + period.toNanos();
+                do {
+                    estate.redeployOne();
+                    churn.run(100);
+                } while (System.nanoTime() - end < 0);
+                System.out.println("after " + churn.rounds() + " rounds: " + use.sample());
+            }
+
+            assertThat(estate.failures()).isEmpty();
+            use.assertLevel();
         }
     }
 }

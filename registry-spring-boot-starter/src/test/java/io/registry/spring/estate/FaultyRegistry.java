@@ -9,6 +9,7 @@ import io.registry.junit.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -53,6 +54,9 @@ final class FaultyRegistry implements AutoCloseable {
             "--registry.access.admin-password=" + ADMIN_PASSWORD,
             "--registry.access.session-life=20s",
             "--registry.distro.snapshot-interval=1s",
+            // Both fill up within a short run.
+            "--registry.config.history.size=1MB",
+            "--registry.flight-recorder.size=1MB",
             // Few commands may wait, so that further ones are refused.
             "--registry.limits.loop-queue=16");
 
@@ -111,25 +115,37 @@ final class FaultyRegistry implements AutoCloseable {
     }
 
     private void makeUser() {
-        administer("/v3/auth/user?username=" + USER + "&password=" + PASSWORD);
-        administer("/v3/auth/role?username=" + USER + "&role=" + USER);
-        administer("/v3/auth/permission?role=" + USER + "&resource=public:*:*&action=rw");
+        administer("POST", "/v3/auth/user?username=" + USER + "&password=" + PASSWORD);
+        administer("POST", "/v3/auth/role?username=" + USER + "&role=" + USER);
+        administer("POST", "/v3/auth/permission?role=" + USER + "&resource=public:*:*&action=rw");
     }
 
-    private void administer(String pathAndQuery) {
-        HttpResponse<String> answer = http.sendAsync(post(pathAndQuery), HttpResponse.BodyHandlers.ofString())
-                .join();
+    /** Makes a call that must succeed as the administrator, and returns the response's body. */
+    String administer(String method, String pathAndQuery) {
+        return send(method, pathAndQuery, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Opens a change stream for a query, as the console does. It ends after a minute, unless it is closed before. */
+    Stream<String> watch(String query) {
+        String call = URLEncoder.encode(query, StandardCharsets.UTF_8);
+        return send("GET", "/v3/admin/core/watch?timeoutSeconds=60&call=" + call, HttpResponse.BodyHandlers.ofLines());
+    }
+
+    private <T> T send(String method, String pathAndQuery, HttpResponse.BodyHandler<T> reader) {
+        HttpResponse<T> answer =
+                http.sendAsync(request(method, pathAndQuery), reader).join();
         if (answer.statusCode() != 200) {
             throw new IllegalStateException(pathAndQuery + ": " + answer.statusCode() + " " + answer.body());
         }
+        return answer.body();
     }
 
-    private HttpRequest post(String pathAndQuery) {
+    private HttpRequest request(String method, String pathAndQuery) {
         byte[] login = ("nacos:" + ADMIN_PASSWORD).getBytes(StandardCharsets.UTF_8);
         return HttpRequest.newBuilder(URI.create("http://" + registry.serverAddr() + "/nacos" + pathAndQuery))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
                 .timeout(Duration.ofSeconds(10))
-                .POST(HttpRequest.BodyPublishers.noBody())
+                .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
     }
 
@@ -151,7 +167,7 @@ final class FaultyRegistry implements AutoCloseable {
             }));
         }
         for (int i = 0; i < SMALL_CALLERS; i++) {
-            HttpRequest call = post("/v1/ns/instance?serviceName=little&ip=127.9.0." + i + "&port=80");
+            HttpRequest call = request("POST", "/v1/ns/instance?serviceName=little&ip=127.9.0." + i + "&port=80");
             callers.add(new Thread(() -> {
                 while (System.nanoTime() - end < 0) {
                     int status = http.sendAsync(call, HttpResponse.BodyHandlers.discarding())
@@ -185,10 +201,21 @@ final class FaultyRegistry implements AutoCloseable {
                 .toList();
     }
 
-    private void deleteData() {
+    Path dataDirectory() {
         Path cache = Path.of(registry.clientProperties().getProperty("registry.cache-directory"));
-        Path data = Objects.requireNonNull(cache.getParent()).resolve("data");
-        try (Stream<Path> files = Files.walk(data)) {
+        return Objects.requireNonNull(cache.getParent()).resolve("data");
+    }
+
+    /** Only every fourth collection of the serial collector leaves no dead objects in place. */
+    void collectGarbage() {
+        run(
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(registry.pid()),
+                "GC.run\n".repeat(4));
+    }
+
+    private void deleteData() {
+        try (Stream<Path> files = Files.walk(dataDirectory())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -198,13 +225,17 @@ final class FaultyRegistry implements AutoCloseable {
     }
 
     private void signal(String name) {
+        // Of the shell, which each system has.
+        run("sh", "-c", "kill -" + name + " " + registry.pid());
+    }
+
+    private static void run(String... command) {
         try {
-            // Of the shell, which each system has.
-            Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + registry.pid())
-                    .inheritIO()
-                    .start();
-            if (kill.waitFor() != 0) {
-                throw new IllegalStateException("kill -" + name + " " + registry.pid() + ": " + kill.exitValue());
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.waitFor() != 0) {
+                throw new IllegalStateException(String.join(" ", command) + ": " + output);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
