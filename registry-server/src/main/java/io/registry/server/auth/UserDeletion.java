@@ -146,12 +146,16 @@ public final class UserDeletion {
     /** Only the directory knows a changed name, or another attribute that its filter takes. */
     private Optional<String> directoryAccount(Accounts all, String typed) {
         try {
-        return Optional.ofNullable(external.passwordSource())
-                .flatMap(source -> Optional.ofNullable(source.idOf(typed)).map(id -> all.external(source.name(), id)))
-                .map(Account::name);
+            return Optional.ofNullable(external.passwordSource())
+                    .flatMap(source ->
+                            Optional.ofNullable(source.idOf(typed)).map(id -> all.external(source.name(), id)))
+                    .map(Account::name);
         } catch (RegistryException e) {
-            throw new RegistryException(e.code(), "username: " + UntrustedText.truncate(typed)
-                + " (expected: a name in the list of users, which needs no directory); nobody was deleted, because " + e.getMessage());
+            throw new RegistryException(
+                    e.code(),
+                    "username: " + UntrustedText.truncate(typed)
+                            + " (expected: a name in the list of users, which needs no directory); nobody was deleted, because "
+                            + e.getMessage());
         }
     }
 

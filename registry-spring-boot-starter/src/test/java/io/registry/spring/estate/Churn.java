@@ -49,7 +49,8 @@ final class Churn {
                     .as("the listener of %s", name)
                     .succeedsWithin(WAIT_MAX)
                     .isEqualTo(text);
-            try (Stream<String> lines = registry.watch("/v3/admin/cs/history/list?groupName=" + GROUP + "&dataId=" + name)) {
+            try (Stream<String> lines =
+                    registry.watch("/v3/admin/cs/history/list?groupName=" + GROUP + "&dataId=" + name)) {
                 assertThat(lines.anyMatch(line -> line.contains("\"totalCount\":1")))
                         .as("a stream shows the version of %s", name)
                         .isTrue();

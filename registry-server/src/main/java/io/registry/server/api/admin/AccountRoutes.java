@@ -98,7 +98,10 @@ final class AccountRoutes {
     /** The envelope of either version, with sentences on the access that remains, if any. */
     record UserDeleted(
             int code,
-            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String message,
+
+            @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable
+            String message,
+
             String data,
             @Nullable List<String> remaining) {}
 
@@ -245,7 +248,9 @@ final class AccountRoutes {
     }
 
     private Operation deleteUserOperation(Version version) {
-        return Operation.of("Deletes a user.", call -> delete(call, version)).params(USER).returnsBare(UserDeleted.class);
+        return Operation.of("Deletes a user.", call -> delete(call, version))
+                .params(USER)
+                .returnsBare(UserDeleted.class);
     }
 
     private Response delete(HttpCall call, Version version) {
@@ -253,7 +258,8 @@ final class AccountRoutes {
         call.await(deletion.catchUp());
         List<String> remaining = call.await(deletion.delete(name));
         boolean v1 = version == Version.V1;
-        return RecordJson.bare(new UserDeleted(v1 ? 200 : 0, v1 ? null : "success", "delete user ok!", remaining.isEmpty() ? null : remaining));
+        return RecordJson.bare(new UserDeleted(
+                v1 ? 200 : 0, v1 ? null : "success", "delete user ok!", remaining.isEmpty() ? null : remaining));
     }
 
     private Operation bindOperation(Version version) {

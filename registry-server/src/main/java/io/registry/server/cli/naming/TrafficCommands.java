@@ -151,7 +151,10 @@ public final class TrafficCommands {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Call call = rule.addTo(about(terminal, "PUT", TrafficCommands.PATH));
-            return printSet(terminal, format, options.connectToChange(terminal, namespace).call(call));
+            return printSet(
+                    terminal,
+                    format,
+                    options.connectToChange(terminal, namespace).call(call));
         }
     }
 
@@ -160,7 +163,9 @@ public final class TrafficCommands {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             return printUnset(
-                    terminal, format, options.connectToChange(terminal, namespace).call(about(terminal, "DELETE", TrafficCommands.PATH)));
+                    terminal,
+                    format,
+                    options.connectToChange(terminal, namespace).call(about(terminal, "DELETE", TrafficCommands.PATH)));
         }
     }
 
@@ -202,7 +207,10 @@ public final class TrafficCommands {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Call call = rule.addTo(about(terminal, "PUT", PATH));
-            return printSet(terminal, format, options.connectToChange(terminal, namespace).call(call));
+            return printSet(
+                    terminal,
+                    format,
+                    options.connectToChange(terminal, namespace).call(call));
         }
     }
 
@@ -210,7 +218,10 @@ public final class TrafficCommands {
     public static final class UnsetDefault extends OfNamespace {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            return printUnset(terminal, format, options.connectToChange(terminal, namespace).call(about(terminal, "DELETE", PATH)));
+            return printUnset(
+                    terminal,
+                    format,
+                    options.connectToChange(terminal, namespace).call(about(terminal, "DELETE", PATH)));
         }
     }
 }

@@ -219,7 +219,8 @@ class CompanyLoginTest {
 
         JsonNode deleted = json(delete("ldap/Lea"));
         assertThat(deleted.path("data").asString()).isEqualTo("delete user ok!");
-        assertThat(deleted.path("remaining").toString()).contains("remain: deploy of nacos.", "Users with a similar name remain: oidc/lea.");
+        assertThat(deleted.path("remaining").toString())
+                .contains("remain: deploy of nacos.", "Users with a similar name remain: oidc/lea.");
         assertAnswer(at.list(login), 403, "");
         assertThat(admin.get("/v3/auth/token/list").ok()).contains("\"creator\":\"ldap/lea\"");
     }

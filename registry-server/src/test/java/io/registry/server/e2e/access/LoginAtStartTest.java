@@ -39,7 +39,9 @@ class LoginAtStartTest {
             assertThat(directory.binds(namesake)).isZero();
 
             http.post("/v1/auth/login", "username", "nacos", "password", "not-the-local-one");
-            assertThat(directory.binds(namesake)).as("another password goes there").isOne();
+            assertThat(directory.binds(namesake))
+                    .as("another password goes there")
+                    .isOne();
         }
     }
 
