@@ -1,6 +1,7 @@
 package io.registry.server.core.service;
 
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * The instances of a service that a consumer asks for. Disabled instances are never selected.
@@ -29,6 +30,20 @@ public record Selection(String clusters, boolean healthyOnly, Viewer viewer) {
     }
 
     public boolean admits(String cluster) {
-        return clusters.isEmpty() || List.of(clusters.split(",", -1)).contains(cluster);
+        return !choose(clusters, Set.of(cluster)).isEmpty();
+    }
+
+    /** Returns those of {@code all} that a list of clusters selects. */
+    static Set<String> choose(String clusters, Set<String> all) {
+        if (clusters.isEmpty()) {
+            return all;
+        }
+        Set<String> chosen = new HashSet<>();
+        for (String name : clusters.split(",", -1)) {
+            if (all.contains(name)) {
+                chosen.add(name);
+            }
+        }
+        return chosen;
     }
 }

@@ -279,7 +279,7 @@ public final class ServiceView {
             return whole();
         }
         Set<String> all = clusters();
-        Set<String> chosen = chosen(clusters);
+        Set<String> chosen = Selection.choose(clusters, all);
         ZoneFilter zone = routed ? zoneFilter(chosen, selection) : null;
         boolean warm = routed && !state.routing().warming().isEmpty();
         if (chosen.size() == all.size() && !healthyOnly && zone == null && !warm) {
@@ -307,7 +307,7 @@ public final class ServiceView {
 
     /** Returns what keeps a consumer in its zone, or null if it is shown all zones. */
     public @Nullable ZoneFilter zoneFilter(Selection selection) {
-        return rule().nearby() ? zoneFilter(chosen(selection.clusters()), selection) : null;
+        return rule().nearby() ? zoneFilter(Selection.choose(selection.clusters(), clusters()), selection) : null;
     }
 
     private @Nullable ZoneFilter zoneFilter(Set<String> chosen, Selection selection) {
@@ -403,21 +403,6 @@ public final class ServiceView {
             zoned = made;
         }
         return made;
-    }
-
-    /** Returns those clusters of a consumer's filter that have instances. */
-    private Set<String> chosen(String clusters) {
-        Set<String> all = clusters();
-        if (clusters.isEmpty()) {
-            return all;
-        }
-        Set<String> chosen = new HashSet<>();
-        for (String name : clusters.split(",", -1)) {
-            if (all.contains(name)) {
-                chosen.add(name);
-            }
-        }
-        return chosen;
     }
 
     private ServicePayload whole() {
