@@ -10,6 +10,7 @@ import io.registry.server.core.model.naming.Drain;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -139,9 +140,12 @@ class StateCodecTest {
 
     /** What runs in the fresh process. */
     public static void main(String[] args) throws IOException {
+        PrintStream result = System.out;
+        // Libraries log to the standard output.
+        System.setOut(System.err);
         byte[] bytes = bytes(applied(Long.parseLong(args[0]), COMMANDS).state());
-        System.out.write(HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII));
-        System.out.flush();
+        result.write(HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII));
+        result.flush();
     }
 
     private static PersistentStore applied(long seed, int commands) {
