@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 /** Runs a package manager that fetches what other people wrote. */
 final class Installer {
 
+    /** Enough to build a whole release while other tests share the machine. */
+    private static final int MINUTES_MAX = 15;
+
     private Installer() {}
 
     /** Excludes the other test JVMs from the directory until the result is closed. */
@@ -40,10 +43,10 @@ final class Installer {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            if (!process.waitFor(5, TimeUnit.MINUTES)) {
+            if (!process.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
                 process.destroyForcibly();
-                throw new IllegalStateException(
-                        "not installed within 5 min: " + directory + "\n" + Files.readString(log, UTF_8));
+                throw new IllegalStateException("not installed within " + MINUTES_MAX + " min: " + directory + "\n"
+                        + Files.readString(log, UTF_8));
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
