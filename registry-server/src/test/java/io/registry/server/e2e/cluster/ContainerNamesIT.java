@@ -54,8 +54,10 @@ class ContainerNamesIT {
 
     @Test
     void threeMembersShareAnInstanceThatACommandThenLists() throws IOException, InterruptedException {
+        // Unlike DNS and the system's file, the JDK's hosts file is case-sensitive.
         String hosts = "-Djdk.net.hosts.file="
-                + Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost reg_1 reg_2 reg_3\n");
+                + Files.writeString(
+                        directory.resolve("hosts"), "127.0.0.1 localhost reg_1 reg_2 reg_3 REG_1 REG_2 REG_3\n");
         List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
         for (int i = 0; i < 3; i++) {
             nodes.add(TestServer.prepare(
