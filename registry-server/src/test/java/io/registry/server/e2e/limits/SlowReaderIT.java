@@ -64,8 +64,8 @@ class SlowReaderIT {
     @Test
     @Tag("long")
     void manyClientsThatDoNotReadEndAndTheOthersGetPushesMeanwhile() {
-        // What clients have not taken may take a quarter of the heap.
-        try (TestServer server = TestServer.forkWithHeap(200);
+        // What clients have not taken may take a quarter of the heap. No idle probe may end them before that.
+        try (TestServer server = TestServer.forkWithHeap(200, "--registry.connection.idle-probe-after=300s");
                 NamingClient heavy = NamingClient.on(server.port());
                 NamingClient changing = NamingClient.on(server.port());
                 NamingClient other = NamingClient.on(server.port())) {
@@ -85,6 +85,7 @@ class SlowReaderIT {
             int version = 0;
             while (!server.log().contains("client does not read and outbound memory is full")) {
                 version++;
+                assertThat(server.log()).doesNotContain("idle probe timed out");
                 ok("InstanceResponse", changing.register("small", small(version)));
                 ok("InstanceResponse", changing.register("large", small(version)));
                 int newest = version;
