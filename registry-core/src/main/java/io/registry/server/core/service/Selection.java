@@ -30,11 +30,11 @@ public record Selection(String clusters, boolean healthyOnly, Viewer viewer) {
     }
 
     public boolean admits(String cluster) {
-        return !choose(clusters, Set.of(cluster)).isEmpty();
+        return !choose(Set.of(cluster)).isEmpty();
     }
 
-    /** Returns those of {@code all} that a list of clusters selects. */
-    static Set<String> choose(String clusters, Set<String> all) {
+    /** Returns the selected clusters among {@code all}. */
+    Set<String> choose(Set<String> all) {
         if (clusters.isEmpty()) {
             return all;
         }

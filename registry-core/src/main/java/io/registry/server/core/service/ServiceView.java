@@ -279,7 +279,7 @@ public final class ServiceView {
             return whole();
         }
         Set<String> all = clusters();
-        Set<String> chosen = Selection.choose(clusters, all);
+        Set<String> chosen = selection.choose(all);
         ZoneFilter zone = routed ? zoneFilter(chosen, selection) : null;
         boolean warm = routed && !state.routing().warming().isEmpty();
         if (chosen.size() == all.size() && !healthyOnly && zone == null && !warm) {
@@ -307,7 +307,7 @@ public final class ServiceView {
 
     /** Returns what keeps a consumer in its zone, or null if it is shown all zones. */
     public @Nullable ZoneFilter zoneFilter(Selection selection) {
-        return rule().nearby() ? zoneFilter(Selection.choose(selection.clusters(), clusters()), selection) : null;
+        return rule().nearby() ? zoneFilter(selection.choose(clusters()), selection) : null;
     }
 
     private @Nullable ZoneFilter zoneFilter(Set<String> chosen, Selection selection) {
