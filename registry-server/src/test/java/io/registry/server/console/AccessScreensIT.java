@@ -3,6 +3,7 @@ package io.registry.server.console;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.SelectOption;
 import io.registry.server.testkit.Administrator;
@@ -26,7 +27,7 @@ class AccessScreensIT extends BrowserSuite {
             admin.call("POST", "admin/core/namespace?namespaceId=prod&namespaceName=Production");
             admin.call("POST", "auth/role/definition?role=operators");
             admin.call("POST", "auth/account?source=ldap&username=mei");
-            admin.call("POST", "auth/account?source=oidc&username=mei");
+            admin.call("POST", "auth/user?username=mei&password=long-enough");
             admin.reader("typo", "Production:*:*");
             admin.register("orders", "127.0.1.1", "&namespaceId=prod&healthy=false");
             admin.register("hidden", "127.0.1.1", "");
@@ -54,8 +55,10 @@ class AccessScreensIT extends BrowserSuite {
             tab.confirm().row("olga").waitFor();
             check(tab, language + "-users");
 
-            tab.row("oidc/mei").locator("button").last().click();
-            assertThat(tab.confirm().row("oidc/mei")).hasCount(0);
+            Locator namesake = tab.row("mei").filter(new Locator.FilterOptions().setHasNotText("ldap/"));
+            namesake.locator("button").last().click();
+            tab.confirm();
+            assertThat(namesake).hasCount(0);
             assertThat(page.locator(".toast")).containsText("Users with a similar name remain: ldap/mei.");
             check(tab, language + "-deleted-user");
 
