@@ -1,5 +1,6 @@
 package io.registry.server.auth;
 
+import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.LoginLimits.Caller;
 import io.registry.server.auth.LoginLimits.Charge;
@@ -86,6 +87,18 @@ public final class Logins implements Authenticator {
         this.limits = new LoginLimits(nanos);
         this.external = external;
         this.externalPasswords = new ExternalPasswords(store, external, this::spendComparison, nanos);
+    }
+
+    /**
+     * Fails with {@code NOT_READY} until the first administrator is stored. Every caller would look unknown before that,
+     * which clients take as final.
+     */
+    public void requireAccounts() {
+        if (store.state().accounts().keys().isEmpty()) {
+            throw new RegistryException(
+                    ErrorCode.NOT_READY,
+                    "the administrator is not set up yet, please try again later! The server's log has the cause.");
+        }
     }
 
     @Override

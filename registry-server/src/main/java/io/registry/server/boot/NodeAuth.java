@@ -81,6 +81,9 @@ record NodeAuth(
         Authenticator authenticator = credentials -> {
             // Read first: the start may end while a password is compared.
             boolean starting = isStarting.getAsBoolean();
+            if (!starting) {
+                logins.requireAccounts();
+            }
             Authenticator.Identity identity = logins.identify(credentials);
             if (identity.problem() != null && starting) {
                 // Users and keys may not be loaded yet, and clients take a 403 as final.

@@ -269,21 +269,16 @@ final class RegistryNode {
     }
 
     private void serve() {
-        if (properties.cluster().alone()) {
-            setUpAdministrator();
-        }
+        setUpAdministrator();
         // Ratis creates its files with the umask.
         PrivateFiles.closeContents(properties.dataDir());
         readiness().enter(Readiness.Phase.UP);
-        if (!properties.cluster().alone()) {
-            // In the background: there may be no leader for a long time, and clients are served without one.
-            base.threads().peers().execute(this::setUpAdministrator);
-        }
         features.serving();
         state.raft().membership().listen(changed -> leaveIfRemoved());
         leaveIfRemoved();
     }
 
+    /** Retries in the background: there may be no leader for a long time, and clients are served without one. */
     private void setUpAdministrator() {
         if (readiness().phase() != Readiness.Phase.STOPPING && !administrator.complete()) {
             Runnable retry = () -> base.threads().peers().execute(this::setUpAdministrator);

@@ -76,6 +76,7 @@ final class LoginRoutes {
         if (readiness.phase() == Readiness.Phase.STARTING) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
         }
+        logins.requireAccounts();
         Authenticator.Identity byToken = tokens.checkAsPassword(user, password);
         if (byToken != null) {
             return loginWithApiToken(byToken);

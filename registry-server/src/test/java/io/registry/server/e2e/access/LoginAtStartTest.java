@@ -6,10 +6,14 @@ import com.unboundid.ldap.sdk.LDAPException;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.SmallDisk;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,11 +35,7 @@ class LoginAtStartTest {
 
             server.launch();
 
-            Await.until("logged in", Duration.ofMinutes(2), () -> {
-                List<Integer> statuses = statuses(http);
-                assertThat(statuses).isSubsetOf(200, 503);
-                return statuses.equals(List.of(200, 200, 200));
-            });
+            awaitLogin(http);
             assertThat(directory.binds(namesake)).isZero();
 
             http.post("/v1/auth/login", "username", "nacos", "password", "not-the-local-one");
@@ -43,6 +43,36 @@ class LoginAtStartTest {
                     .as("another password goes there")
                     .isOne();
         }
+    }
+
+    @Test
+    void aCorrectPasswordIsNotDeniedWhileTheAdministratorCannotBeStored() throws IOException {
+        try (TestServer server =
+                TestServer.start("--registry.access.mode=required", "--registry.raft.disk-reserve=32MB")) {
+            Http http = server.http();
+            server.stop();
+            server.deleteData();
+            try (SmallDisk disk = SmallDisk.of(server.dataDirectory().resolve("raft"), 48 << 20)) {
+                // Leaves room to create the log, but less than the reserve.
+                Path ballast = Files.write(disk.path().resolve("ballast"), new byte[24 << 20]);
+                server.restart();
+
+                assertThat(statuses(http)).containsExactly(503, 503, 503);
+                assertThat(http.get("/v3/auth/user/list").body()).contains("the administrator is not set up yet");
+
+                Files.delete(ballast);
+                awaitLogin(http);
+                server.stop();
+            }
+        }
+    }
+
+    private static void awaitLogin(Http http) {
+        Await.until("logged in", Duration.ofMinutes(2), () -> {
+            List<Integer> statuses = statuses(http);
+            assertThat(statuses).isSubsetOf(200, 503);
+            return statuses.equals(List.of(200, 200, 200));
+        });
     }
 
     /** Returns no status while the port is closed. */
