@@ -68,20 +68,20 @@
     <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
     <sources.phase>install</sources.phase>
 
-    <spring-boot.version>4.1.2</spring-boot.version>
-    <spring-cloud-commons.version>5.0.3</spring-cloud-commons.version>
-    <spring-cloud-gateway.version>5.0.3</spring-cloud-gateway.version>
-    <spring-cloud-openfeign.version>5.0.3</spring-cloud-openfeign.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
+    <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
+    <spring-cloud-openfeign.version>5.0.4</spring-cloud-openfeign.version>
     <spring-boot-admin.version>4.1.2</spring-boot-admin.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.oldest-version>1.63.0</grpc.oldest-version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <dnsjava.version>3.7.0</dnsjava.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <jspecify.version>1.0.0</jspecify.version>
     <archunit.version>1.5.1</archunit.version>
-    <java-diff-utils.version>4.12</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
