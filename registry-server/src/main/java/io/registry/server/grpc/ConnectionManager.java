@@ -176,7 +176,11 @@ public final class ConnectionManager implements ClientResets {
         }
     }
 
-    /** Removes the client, then closes its stream and its socket. */
+    /**
+     * Removes the client, then closes its stream and its socket.
+     *
+     * @param status an error: Python's SDK takes {@code OK} as final, and never connects again
+     */
     void evict(Connection connection, Status status) {
         ended(connection);
         connection.endStream(status);

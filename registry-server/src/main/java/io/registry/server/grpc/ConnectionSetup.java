@@ -124,7 +124,7 @@ final class ConnectionSetup {
 
     private void reject(Connection connection, StreamWriter stream, Status status) {
         stream.end(status);
-        manager.evict(connection, Status.OK);
+        manager.evict(connection, status);
     }
 
     private static boolean can(@Nullable Map<String, Boolean> announced, String ability) {

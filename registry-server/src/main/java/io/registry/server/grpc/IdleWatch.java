@@ -99,7 +99,7 @@ final class IdleWatch {
                     manager.outbound().bytes());
             counters.evictions.increment();
             connection.markDrained(now);
-            manager.evict(connection, Status.OK);
+            manager.evict(connection, Status.UNAVAILABLE.withDescription("the client does not read its messages"));
         } else if (connection.registered()) {
             boolean blocked = unread >= idle.blockedAfter().toNanos();
             boolean inactive =
@@ -109,7 +109,7 @@ final class IdleWatch {
             }
         } else if (connection.state() != State.JOINING && connection.ageNanos(now) >= setupTimeout.toNanos()) {
             counters.setupTimeouts.increment();
-            manager.evict(connection, Status.OK);
+            manager.evict(connection, Status.UNAVAILABLE.withDescription("the connection was not set up in time"));
         }
     }
 
@@ -155,7 +155,7 @@ final class IdleWatch {
         for (Connection connection : lost) {
             counters.evictions.increment();
             connection.markTimedOut();
-            manager.evict(connection, Status.OK);
+            manager.evict(connection, Status.UNAVAILABLE.withDescription("the client did not answer the idle probe"));
         }
     }
 

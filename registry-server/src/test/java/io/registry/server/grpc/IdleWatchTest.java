@@ -2,6 +2,7 @@ package io.registry.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.registry.proto.codec.Pushes;
 import java.time.Duration;
 import java.util.Objects;
@@ -26,7 +27,8 @@ class IdleWatchTest {
 
         advance(6);
         assertThat(client.stream().call().types()).containsExactly("SetupAckRequest", "ClientDetectionRequest");
-        assertThat(Objects.requireNonNull(client.stream().call().ended).isOk()).isTrue();
+        assertThat(Objects.requireNonNull(client.stream().call().ended).getCode())
+                .isEqualTo(Status.Code.UNAVAILABLE);
         // A transport that does not end is asked to again at each look.
         assertThat(node.closed).containsOnly(client.connection().remote());
         assertThat(node.manager.count()).isZero();
@@ -81,6 +83,8 @@ class IdleWatchTest {
         }
 
         assertThat(client.connection().registered()).isFalse();
+        assertThat(Objects.requireNonNull(client.stream().call().ended).getCode())
+                .isEqualTo(Status.Code.UNAVAILABLE);
         // A transport that does not end is asked to again at each look.
         assertThat(node.closed).containsOnly(client.connection().remote());
     }

@@ -4,6 +4,7 @@ import static io.registry.server.testkit.WireAssert.isEndOfTransport;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
@@ -80,8 +81,9 @@ class IdleConnectionTest {
             observer.subscribe(service);
             client.connection().acks(Acks.NONE);
             Message probe = client.connection().awaitPush(PROBE);
-            client.connection().awaitEnd(Duration.ofSeconds(20));
+            Status end = client.connection().awaitEnd(Duration.ofSeconds(20));
 
+            assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(Duration.ofNanos(System.nanoTime() - probe.atNanos())).isGreaterThan(WAIT.minusMillis(100));
             observer.awaitNotify(service, push -> push.hosts().isEmpty());
             assertUnregistered(client);
