@@ -26,6 +26,7 @@ import io.registry.server.core.persistent.Staleness;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.service.EmptyServiceSweep;
 import io.registry.server.core.service.OverrideWatch;
+import io.registry.server.diagnostics.ForeignNodeProblems;
 import io.registry.server.diagnostics.GrayProblems;
 import io.registry.server.diagnostics.ListProblems;
 import io.registry.server.diagnostics.LossProblems;
@@ -33,7 +34,6 @@ import io.registry.server.diagnostics.MemberProblems;
 import io.registry.server.diagnostics.NodeProblems;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.diagnostics.StorageProblems;
-import io.registry.server.diagnostics.StrangerProblems;
 import io.registry.server.diagnostics.SubscriberProblems;
 import io.registry.server.http.PeerJson;
 import io.registry.server.http.servlet.TomcatProtocol;
@@ -326,7 +326,7 @@ final class ReplicatedState {
                 raft::staleness,
                 properties.peersOverHttp() ? ClusterMember::http : ClusterMember::cluster,
                 local.clock()));
-        problems.add(new StrangerProblems(raft::strangers));
+        problems.add(new ForeignNodeProblems(raft::foreignNodes));
         problems.add(new LossProblems(local.protection()));
         problems.add(new GrayProblems(local.store(), local.clock()::wallMillis));
         problems.addBlocking(found -> {

@@ -35,7 +35,7 @@ import org.apache.ratis.util.SizeInBytes;
  * including entries that it does not know to be committed: the lost members may have acknowledged them.
  *
  * <p>Lost members must do no harm if they return. The survivor and its cluster therefore take new ids, which makes them
- * strangers. Its log continues far beyond theirs, so that those of a version without cluster ids take its list as newer.
+ * foreign nodes. Its log continues far beyond theirs, so that those of a version without cluster ids take its list as newer.
  *
  * <p><b>Threading</b>: one thread, which holds the lock of the data directory.
  */

@@ -50,7 +50,7 @@ final class Group implements Closeable {
 
     private static final Pattern LATER_POD = Pattern.compile("[^.]+-[1-9]\\d*\\..*");
 
-    final ForeignNodes strangers;
+    final ForeignNodes foreignNodes;
     final RaftPortClients clients;
 
     private final ClusterMember self;
@@ -67,8 +67,8 @@ final class Group implements Closeable {
         this.cluster = config.cluster();
         this.group = group;
         this.membership = membership;
-        this.strangers = new ForeignNodes(self, membership::known, nanos);
-        this.clients = new RaftPortClients(group.secret(), group.tls(), strangers);
+        this.foreignNodes = new ForeignNodes(self, membership::known, nanos);
+        this.clients = new RaftPortClients(group.secret(), group.tls(), foreignNodes);
     }
 
     /** Returns the addresses with which this node would form a group. Thread-safe. */
@@ -235,7 +235,7 @@ final class Group implements Closeable {
                 if (fetchMembers(address)) {
                     members++;
                 }
-            } catch (RaftPortClient.Stranger e) {
+            } catch (RaftPortClient.ForeignNode e) {
                 others++;
             } catch (IOException e) {
                 allAnswered = false;

@@ -180,7 +180,7 @@ final class GroupChanges {
         Hello hello;
         try {
             hello = group.hello(raft);
-        } catch (RaftPortClient.Stranger e) {
+        } catch (RaftPortClient.ForeignNode e) {
             throw illegal("address: " + http + ", which belongs to another cluster (expected: a node with an empty"
                     + " data directory)");
         } catch (IOException e) {

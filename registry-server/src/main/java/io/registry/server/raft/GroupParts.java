@@ -61,7 +61,7 @@ record GroupParts(
                 new RaftPortServer(
                         groupConfig.secret(),
                         groupConfig.tls(),
-                        group.strangers,
+                        group.foreignNodes,
                         new GroupRequestHandler(config.self(), group, membership, changes, admission, local::member),
                         threads),
                 groupConfig.listen());

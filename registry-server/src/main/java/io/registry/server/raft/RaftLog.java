@@ -219,7 +219,7 @@ public final class RaftLog implements PersistentLog {
         continuity.check(RaftMember.recover(RaftMember.directory(config)));
         OpenLog opening = new OpenLog();
         if (group != null) {
-            group.group().strangers.follow(opening.machine::lineage);
+            group.group().foreignNodes.follow(opening.machine::lineage);
         }
         GroupTransport transport = group == null
                 ? null
@@ -279,7 +279,7 @@ public final class RaftLog implements PersistentLog {
     private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
         Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
         superseded = parts.catchUp().isAhead()
-                || parts.group().strangers.holdMajority() && !parts.catchUp().seesLeader();
+                || parts.group().foreignNodes.holdMajority() && !parts.catchUp().seesLeader();
         switch (state) {
             case BEHIND -> {}
             case MEMBER -> {
@@ -314,7 +314,7 @@ public final class RaftLog implements PersistentLog {
                 continuity.reset();
                 FileUtils.deleteFully(RaftMember.directory(config));
                 membership.forget();
-                parts.group().strangers.forget();
+                parts.group().foreignNodes.forget();
                 superseded = false;
                 form(parts.group());
             }
@@ -617,8 +617,8 @@ public final class RaftLog implements PersistentLog {
     }
 
     /** Returns the HTTP addresses of the nodes of other clusters that this one has recently met. */
-    public List<String> strangers() {
-        return group == null ? List.of() : group.group().strangers.addresses();
+    public List<String> foreignNodes() {
+        return group == null ? List.of() : group.group().foreignNodes.addresses();
     }
 
     public ClusterChanges changes() {

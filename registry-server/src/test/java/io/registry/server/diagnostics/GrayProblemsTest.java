@@ -31,17 +31,17 @@ class GrayProblemsTest {
                 .extracting(Problem::text)
                 .containsExactly(
                         "The gray release x of a in G began 7 days ago. Its clients do not get edits of the entry.");
-        store.apply(new ConfigCommand.StopGray(KEY, "x", null, stamp(WEEK + 3)));
+        store.apply(new ConfigCommand.StopGray(KEY, "x", null, context(WEEK + 3)));
         assertThat(problems(3 * WEEK)).isEmpty();
     }
 
     private void release(String percent, long atMillis) {
         var edit = new ConfigEdit("text", "md5", null, "", null, "", null, null);
         var rule = new GrayRule("x", GrayRule.Kind.PERCENT, percent);
-        store.apply(new ConfigCommand.PublishGray(KEY, "x", rule, edit, null, stamp(atMillis)));
+        store.apply(new ConfigCommand.PublishGray(KEY, "x", rule, edit, null, context(atMillis)));
     }
 
-    private static WriteContext stamp(long atMillis) {
+    private static WriteContext context(long atMillis) {
         return new WriteContext("", "", atMillis, atMillis, 10, 100_000);
     }
 

@@ -209,7 +209,7 @@ final class PersistentFaults implements AutoCloseable {
         DataDirectories.empty(member);
     }
 
-    /** The writers go on calling the stranger, which must acknowledge nothing. */
+    /** The writers go on calling the foreign node, which must acknowledge nothing. */
     private void bringBackOldDisk(TestServer host, Duration time) {
         kill(host);
         // A member that was added later gets the disk of another host.

@@ -51,7 +51,7 @@ class ClusterIdentityTest {
 
             assertThat(awaitOneId(nodes)).isEqualTo(id);
             assertThat(nodes)
-                    .allSatisfy(node -> assertThat(node.log().strangers()).isEmpty());
+                    .allSatisfy(node -> assertThat(node.log().foreignNodes()).isEmpty());
         }
     }
 
@@ -84,7 +84,7 @@ class ClusterIdentityTest {
             host.awaitStarted();
 
             assertThat(host.log().staleness().state()).isEqualTo(Staleness.State.SUPERSEDED);
-            assertThat(host.log().strangers())
+            assertThat(host.log().foreignNodes())
                     .containsExactlyInAnyOrder(
                             others.get(0).member.http(), others.get(1).member.http());
             assertThat(host.fixture().accepts(LogFixture.put(2))).isFalse();
@@ -95,7 +95,7 @@ class ClusterIdentityTest {
             others.get(0).awaitStarted();
             others.get(0).fixture().insist(LogFixture.put(3));
             for (Node other : others) {
-                Await.until("named", SOON, () -> other.log().strangers().equals(List.of(earlier.http())));
+                Await.until("named", SOON, () -> other.log().foreignNodes().equals(List.of(earlier.http())));
                 assertThat(other.log().membership().members()).isEqualTo(members);
                 assertThat(other.log().staleness().isBehind()).isFalse();
             }
@@ -113,7 +113,9 @@ class ClusterIdentityTest {
             host.fixture().insist(LogFixture.put(4));
             for (Node other : others) {
                 Await.until(
-                        "no longer named", SOON, () -> other.log().strangers().isEmpty());
+                        "no longer named",
+                        SOON,
+                        () -> other.log().foreignNodes().isEmpty());
             }
         }
     }
@@ -123,13 +125,13 @@ class ClusterIdentityTest {
         try (GroupFixture one = new GroupFixture(directory.resolve("one"), 1, 0);
                 GroupFixture another = new GroupFixture(directory.resolve("another"), 1, 0)) {
             Node member = one.start().get(0);
-            Node stranger = another.start().get(0);
+            Node foreignNode = another.start().get(0);
             awaitOneId(List.of(member));
-            awaitOneId(List.of(stranger));
+            awaitOneId(List.of(foreignNode));
 
-            assertThatThrownBy(() -> member.log().changes().add(stranger.member.http()))
+            assertThatThrownBy(() -> member.log().changes().add(foreignNode.member.http()))
                     .hasMessageContaining("which belongs to another cluster (expected: a node with an empty data");
-            assertThat(stranger.log().staleness().isBehind()).isFalse();
+            assertThat(foreignNode.log().staleness().isBehind()).isFalse();
         }
     }
 

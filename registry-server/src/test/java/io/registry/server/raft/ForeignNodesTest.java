@@ -75,9 +75,9 @@ class ForeignNodesTest {
             (callerLast ? callerKnows : calleeKnows).set(new KnownMembers(0, List.of(a, b), false, "another"));
 
             assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
-                    .isInstanceOf(RaftPortClient.Stranger.class);
+                    .isInstanceOf(RaftPortClient.ForeignNode.class);
             assertThatThrownBy(() -> client.call(RaftPortMessages.COMMIT_INDEX, new byte[0], PATIENCE_MILLIS))
-                    .isInstanceOf(RaftPortClient.Stranger.class);
+                    .isInstanceOf(RaftPortClient.ForeignNode.class);
             assertThat(handled).containsExactly(RaftPortMessages.STATUS);
             assertThat(caller.addresses()).containsExactly(b.http());
             assertThat(callee.addresses()).containsExactly(a.http());
@@ -101,7 +101,7 @@ class ForeignNodesTest {
                 assertThat(handled).endsWith(RaftPortMessages.STATUS);
             } else {
                 assertThatThrownBy(() -> client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS))
-                        .isInstanceOf(RaftPortClient.Stranger.class);
+                        .isInstanceOf(RaftPortClient.ForeignNode.class);
                 assertThat(handled).doesNotContain(RaftPortMessages.STATUS);
             }
         }
@@ -123,7 +123,7 @@ class ForeignNodesTest {
     }
 
     @Test
-    void oneStrangerAmongThreeMembersIsNoMajority() {
+    void oneForeignNodeAmongThreeMembersIsNoMajority() {
         callerKnows.set(new KnownMembers(0, List.of(a, b, c), false, "one"));
 
         caller.recognize(new Introduction(b.http(), "another", List.of(), Lineage.UNKNOWN));

@@ -86,7 +86,7 @@ class LostMajorityTest {
             returned.launch();
             survivor.launch();
             survivor.awaitStarted();
-            Await.until("it runs", SOON, () -> !survivor.log().strangers().isEmpty());
+            Await.until("it runs", SOON, () -> !survivor.log().foreignNodes().isEmpty());
 
             emptied.wipe();
             emptied.launch();
@@ -126,12 +126,13 @@ class LostMajorityTest {
 
             survivor.launch();
             survivor.awaitStarted();
-            Await.until("they call it", SOON, () -> !survivor.log().strangers().isEmpty());
+            Await.until(
+                    "they call it", SOON, () -> !survivor.log().foreignNodes().isEmpty());
             Await.until(
                     "they name it",
                     SOON,
                     () -> nodes.subList(0, 2).stream()
-                            .anyMatch(lost -> lost.log().strangers().contains(survivor.member.http())));
+                            .anyMatch(lost -> lost.log().foreignNodes().contains(survivor.member.http())));
             survivor.fixture().insist(LogFixture.put(3));
 
             assertThat(survivor.fixture().state().service(LogFixture.SERVICE).instances())

@@ -104,7 +104,7 @@ class RevertedDiskTest {
         Await.until(
                 "reported",
                 SOON,
-                () -> nodes.stream().anyMatch(node -> node.log().strangers().contains(missed.member.http())));
+                () -> nodes.stream().anyMatch(node -> node.log().foreignNodes().contains(missed.member.http())));
         return missed;
     }
 

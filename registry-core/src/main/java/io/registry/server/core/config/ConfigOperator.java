@@ -307,9 +307,9 @@ public final class ConfigOperator {
         }
         String condition = replaces.isBlank() ? null : replaces;
         Supplier<PersistentCommand> versioned =
-                () -> new ConfigCommand.PublishConfig(key, edit, condition, history.stamp(origin, draft.message()));
+                () -> new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message()));
         Supplier<PersistentCommand> plain = () -> new ConfigCommand.PutConfig(
-                key, edit.applyTo(store.state().configuration().get(key), history.stamp(origin)), condition);
+                key, edit.applyTo(store.state().configuration().get(key), history.context(origin)), condition);
         return (hasLabels(edit) || !draft.message().isEmpty() ? log.propose(versioned.get()) : write(versioned, plain))
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
@@ -322,7 +322,7 @@ public final class ConfigOperator {
     public CompletionStage<@Nullable Void> describe(
             Origin origin, ConfigKey key, @Nullable String description, @Nullable List<String> tags, String message) {
         return log.propose(new ConfigCommand.DescribeConfig(
-                        key, Drafts.description(description), Drafts.tags(tags), history.stamp(origin, message)))
+                        key, Drafts.description(description), Drafts.tags(tags), history.context(origin, message)))
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
                         throw new RegistryException(
@@ -349,7 +349,7 @@ public final class ConfigOperator {
                         UntrustedText.sanitize(version.address()),
                         version.atMillis()))
                 .toList();
-        return imported.create(key, edit, past, history.stamp(origin)).thenAccept(result -> {
+        return imported.create(key, edit, past, history.context(origin)).thenAccept(result -> {
             if (result == CommandResult.CONFLICT) {
                 throw new RegistryException(ErrorCode.ILLEGAL_STATE, key + ": exists (expected: a new entry)");
             }
@@ -397,7 +397,7 @@ public final class ConfigOperator {
 
     /** Returns the entry that {@link #publish} would store in place of {@code before}. Writes nothing. */
     public ConfigEntry preview(Origin origin, ConfigKey key, Draft draft, ConfigEntry before) {
-        return drafts.edit(encryption.encrypt(key, draft, before), "").applyTo(before, history.stamp(origin));
+        return drafts.edit(encryption.encrypt(key, draft, before), "").applyTo(before, history.context(origin));
     }
 
     private ConfigEdit checked(ConfigKey key, Draft draft, String defaultApplication) {
@@ -461,7 +461,7 @@ public final class ConfigOperator {
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5, String message) {
         if (expectedMd5.isBlank()) {
             Supplier<PersistentCommand> versioned =
-                    () -> new ConfigCommand.DeleteConfig(key, history.stamp(origin, message));
+                    () -> new ConfigCommand.DeleteConfig(key, history.context(origin, message));
             return (message.isEmpty()
                             ? write(versioned, () -> new ConfigCommand.RemoveConfig(key))
                             : log.propose(versioned.get()))
@@ -476,7 +476,7 @@ public final class ConfigOperator {
             checkNoConflict(
                     entry == null || entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
             PersistentCommand conditional =
-                    new ConfigCommand.DeleteConfigIf(key, expectedMd5, history.stamp(origin, message));
+                    new ConfigCommand.DeleteConfigIf(key, expectedMd5, history.context(origin, message));
             return conditional.featureLevel() <= log.featureLevel() || !message.isEmpty()
                     ? log.propose(conditional).thenAccept(ConfigOperator::checkNoConflict)
                     : remove(origin, key);

@@ -74,9 +74,9 @@ public final class GrayOperator {
         if (edit != null && texts.gray().named(name) == null) {
             configuration.checkRoom(1);
         }
-        WriteContext stamp = configuration.history().stamp(origin, draft.message());
+        WriteContext context = configuration.history().context(origin, draft.message());
         return log.propose(new ConfigCommand.PublishGray(
-                        key, name, rule, edit, replaces.isBlank() ? null : replaces, stamp))
+                        key, name, rule, edit, replaces.isBlank() ? null : replaces, context))
                 .thenAccept(result -> {
                     if (result == CommandResult.CONFLICT
                             && (replaces.isBlank()
@@ -149,7 +149,7 @@ public final class GrayOperator {
                 key,
                 name,
                 grayMd5.isBlank() ? null : grayMd5,
-                configuration.history().stamp(origin, message)));
+                configuration.history().context(origin, message)));
     }
 
     /**
@@ -162,7 +162,7 @@ public final class GrayOperator {
     public CompletionStage<@Nullable Void> promote(
             Origin origin, ConfigKey key, String name, String grayMd5, @Nullable String plainMd5, String message) {
         GrayRules.name(name);
-        WriteContext stamp = configuration.history().stamp(origin, message);
+        WriteContext context = configuration.history().context(origin, message);
         return log.whenCurrent(() -> {
                     ConfigTexts texts = store.state().texts(key);
                     GrayRelease release = texts.gray().named(name);
@@ -170,7 +170,7 @@ public final class GrayOperator {
                         return CompletableFuture.completedFuture(CommandResult.ABSENT);
                     }
                     String md5 = grayMd5.isBlank() ? release.entry().md5() : grayMd5;
-                    var command = new ConfigCommand.PromoteGray(key, name, md5, plainMd5, stamp);
+                    var command = new ConfigCommand.PromoteGray(key, name, md5, plainMd5, context);
                     // The type of the entry may have changed since the text was checked.
                     ConfigEntry promoted = release.promoted(texts.plain());
                     return promoted.type().equals(release.entry().type())

@@ -126,7 +126,7 @@ public final class HistoryOperator {
                     }
                     limits.checkRoom(state.textCount(), state.configuration().containsKey(key) ? 0 : 1);
                     return log.propose(
-                            new ConfigCommand.RollBackConfig(key, versionId, expectedMd5, stamp(origin, message)));
+                            new ConfigCommand.RollBackConfig(key, versionId, expectedMd5, context(origin, message)));
                 })
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
@@ -188,9 +188,9 @@ public final class HistoryOperator {
     public CompletionStage<Rewind> rewind(
             Origin origin, String namespace, long atMillis, @Nullable String token, boolean evenIfIncomplete) {
         ConfigNames.namespace(namespace);
-        return rewind(origin, REWIND_ATTEMPTS, stamp -> {
+        return rewind(origin, REWIND_ATTEMPTS, context -> {
             PersistentState state = store.state();
-            Rewind plan = Rewind.plan(state, namespace, atMillis, stamp.atMillis(), stamp.rules());
+            Rewind plan = Rewind.plan(state, namespace, atMillis, context.atMillis(), context.rules());
             if (token != null && !token.equals(plan.token())) {
                 throw new RegistryException(
                         ErrorCode.ILLEGAL_STATE,
@@ -210,13 +210,13 @@ public final class HistoryOperator {
 
     private CompletionStage<Rewind> rewind(Origin origin, int attempts, Function<WriteContext, Rewind> planner) {
         return log.whenCurrent(() -> {
-            WriteContext stamp = stamp(origin);
-            Rewind plan = planner.apply(stamp);
+            WriteContext context = context(origin);
+            Rewind plan = planner.apply(context);
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(plan);
             }
             return log.propose(
-                            new ConfigCommand.RewindNamespace(plan.namespace(), plan.atMillis(), plan.token(), stamp))
+                            new ConfigCommand.RewindNamespace(plan.namespace(), plan.atMillis(), plan.token(), context))
                     .thenCompose(result -> {
                         if (result == CommandResult.DONE) {
                             return CompletableFuture.completedFuture(plan);
@@ -267,11 +267,11 @@ public final class HistoryOperator {
                         .exceeds(beforeMillis, limits.history().bytes());
     }
 
-    WriteContext stamp(Origin origin) {
-        return stamp(origin, "");
+    WriteContext context(Origin origin) {
+        return context(origin, "");
     }
 
-    WriteContext stamp(Origin origin, String message) {
+    WriteContext context(Origin origin, String message) {
         return new WriteContext(
                 Objects.requireNonNullElse(origin.user(), ""),
                 origin.apparentAddress(),

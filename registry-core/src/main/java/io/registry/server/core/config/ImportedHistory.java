@@ -48,7 +48,8 @@ final class ImportedHistory {
      *
      * @param versions the oldest first; those that are no later than the newest one here are left out
      */
-    CompletionStage<CommandResult> create(ConfigKey key, ConfigEdit edit, List<Version> versions, WriteContext stamp) {
+    CompletionStage<CommandResult> create(
+            ConfigKey key, ConfigEdit edit, List<Version> versions, WriteContext context) {
         return log.whenCurrent(() -> {
             if (store.state().configuration().containsKey(key)) {
                 return CompletableFuture.completedFuture(CommandResult.CONFLICT);
@@ -56,21 +57,22 @@ final class ImportedHistory {
             ConfigVersion known = store.state().history().newest(key);
             CompletionStage<@Nullable Void> stored = CompletableFuture.<@Nullable Void>completedFuture(null);
             for (Version version :
-                    versions.subList(Math.max(0, versions.size() - stamp.versionsMax()), versions.size())) {
+                    versions.subList(Math.max(0, versions.size() - context.versionsMax()), versions.size())) {
                 if (known == null || version.atMillis() > known.atMillis()) {
-                    stored = stored.thenCompose(done -> add(key, version, stamp, ID_ATTEMPTS));
+                    stored = stored.thenCompose(done -> add(key, version, context, ID_ATTEMPTS));
                 }
             }
-            return stored.thenCompose(done -> trim(stamp)).thenCompose(done -> log.propose(creation(key, edit, stamp)));
+            return stored.thenCompose(done -> trim(context))
+                    .thenCompose(done -> log.propose(creation(key, edit, context)));
         });
     }
 
-    private CompletionStage<@Nullable Void> add(ConfigKey key, Version version, WriteContext stamp, int attempts) {
+    private CompletionStage<@Nullable Void> add(ConfigKey key, Version version, WriteContext context, int attempts) {
         ConfigHistory history = store.state().history();
         ConfigVersion before = history.newest(key);
         // The other clock may be wrong, but the times of an entry never fall and never lie ahead.
-        long at = Math.max(before == null ? 0 : before.atMillis(), Math.min(version.atMillis(), stamp.atMillis()));
-        ConfigEntry entry = version.content().applyTo(null, stamp.at(at));
+        long at = Math.max(before == null ? 0 : before.atMillis(), Math.min(version.atMillis(), context.atMillis()));
+        ConfigEntry entry = version.content().applyTo(null, context.at(at));
         boolean continues = version.change() != ConfigVersion.Change.CREATED;
         long id = lastId.accumulateAndGet(history.lastId(), (own, committed) -> Math.max(own, committed) + 1);
         return log.propose(new ConfigCommand.RestoreVersion(new ConfigVersion(
@@ -90,7 +92,7 @@ final class ImportedHistory {
                         throw new RegistryException(
                                 ErrorCode.OVERLOADED, "too many entries change at the same time, try again later");
                     }
-                    return add(key, version, stamp, attempts - 1);
+                    return add(key, version, context, attempts - 1);
                 });
     }
 
@@ -99,18 +101,18 @@ final class ImportedHistory {
     }
 
     /** A restored version is stored whatever the bounds. */
-    private CompletionStage<CommandResult> trim(WriteContext stamp) {
-        return store.state().history().exceeds(0, stamp.bytesMax())
-                ? log.propose(new ConfigCommand.TrimHistory(0, stamp.bytesMax(), stamp.rules()))
+    private CompletionStage<CommandResult> trim(WriteContext context) {
+        return store.state().history().exceeds(0, context.bytesMax())
+                ? log.propose(new ConfigCommand.TrimHistory(0, context.bytesMax(), context.rules()))
                 : CompletableFuture.completedFuture(CommandResult.DONE);
     }
 
     /** The text is that of the newest version's change. Without such a version it gets one, like any publication. */
-    private PersistentCommand creation(ConfigKey key, ConfigEdit edit, WriteContext stamp) {
+    private PersistentCommand creation(ConfigKey key, ConfigEdit edit, WriteContext context) {
         ConfigVersion newest = store.state().history().newest(key);
         String noText = "";
         return newest != null && lives(newest)
-                ? new ConfigCommand.PutConfig(key, edit.applyTo(null, stamp).writtenBy(newest), noText)
-                : new ConfigCommand.PublishConfig(key, edit, noText, stamp);
+                ? new ConfigCommand.PutConfig(key, edit.applyTo(null, context).writtenBy(newest), noText)
+                : new ConfigCommand.PublishConfig(key, edit, noText, context);
     }
 }

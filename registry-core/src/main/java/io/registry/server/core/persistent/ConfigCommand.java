@@ -25,11 +25,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
 
     /** A command that records versions in the history. */
     sealed interface Versioned extends ConfigCommand {
-        WriteContext stamp();
+        WriteContext context();
 
         @Override
         default int levelOfValues() {
-            return FeatureLevel.neededBy(stamp());
+            return FeatureLevel.neededBy(context());
         }
     }
 
@@ -71,7 +71,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      * @param replaces as in {@link PutConfig}; it must hold even if the edit changes nothing
      */
     record PublishConfig(
-            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext stamp) implements Versioned {
+            ConfigKey key, ConfigEdit edit, @Nullable String replaces, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -82,7 +82,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
                             : !before.md5().equals(replaces))) {
                 return editor.conflict();
             }
-            return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);
+            return editor.changeConfig(key, edit.applyTo(before, context), context);
         }
     }
 
@@ -91,7 +91,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             ConfigKey key,
             @Nullable String description,
             @Nullable List<String> tags,
-            WriteContext stamp) implements Versioned {
+            WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
@@ -100,25 +100,25 @@ public sealed interface ConfigCommand extends PersistentCommand {
             }
             ConfigEdit edit = new ConfigEdit(
                     before.text(), before.md5(), null, before.encryptedDataKey(), null, "", description, tags);
-            return editor.changeConfig(key, edit.applyTo(before, stamp), stamp);
+            return editor.changeConfig(key, edit.applyTo(before, context), context);
         }
     }
 
     /** Removes a configuration entry and its gray releases, and records their versions. */
-    record DeleteConfig(ConfigKey key, WriteContext stamp) implements Versioned {
+    record DeleteConfig(ConfigKey key, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            return editor.state().texts(key).isAbsent() ? editor.absent() : editor.changeConfig(key, null, stamp);
+            return editor.state().texts(key).isAbsent() ? editor.absent() : editor.changeConfig(key, null, context);
         }
     }
 
     /** Like {@link DeleteConfig}, unless the entry's text has another MD5. */
-    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext stamp) implements Versioned {
+    record DeleteConfigIf(ConfigKey key, String expectedMd5, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigEntry before = editor.state().configuration().get(key);
             return before == null || before.md5().equals(expectedMd5)
-                    ? new DeleteConfig(key, stamp).applyTo(editor)
+                    ? new DeleteConfig(key, context).applyTo(editor)
                     : editor.conflict();
         }
     }
@@ -129,7 +129,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
      */
     record RollBackConfig(
-            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext stamp) implements Versioned {
+            ConfigKey key, long versionId, @Nullable String expectedMd5, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigVersion version = editor.state().history().version(versionId);
@@ -140,22 +140,22 @@ public sealed interface ConfigCommand extends PersistentCommand {
             if (expectedMd5 != null && !expectedMd5.equals(before == null ? "" : before.md5())) {
                 return editor.conflict();
             }
-            return editor.changeConfig(key, version.entry(), stamp);
+            return editor.changeConfig(key, version.entry(), context);
         }
     }
 
     /** Takes all steps of a {@link Rewind}, if that still has this token, and records a version for each. */
-    record RewindNamespace(String namespace, long toMillis, String token, WriteContext stamp) implements Versioned {
+    record RewindNamespace(String namespace, long toMillis, String token, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
-            Rewind plan = Rewind.plan(editor.state(), namespace, toMillis, stamp.atMillis(), stamp.rules());
+            Rewind plan = Rewind.plan(editor.state(), namespace, toMillis, context.atMillis(), context.rules());
             if (!plan.token().equals(token)) {
                 return editor.conflict();
             }
             List<ConfigChange> changes = new ArrayList<>();
             for (Rewind.Step step : plan.steps()) {
                 changes.addAll(
-                        editor.changeConfig(step.key(), step.target(), stamp).configs());
+                        editor.changeConfig(step.key(), step.target(), context).configs());
             }
             return PersistentChange.of(changes);
         }
@@ -240,7 +240,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             @Nullable GrayRule rule,
             @Nullable ConfigEdit edit,
             @Nullable String replaces,
-            WriteContext stamp)
+            WriteContext context)
             implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -252,13 +252,13 @@ public sealed interface ConfigCommand extends PersistentCommand {
                 }
                 return releases.isFullFor(name)
                         ? editor.conflict()
-                        : editor.changeGray(key, name, new GrayRelease(rule, edit.applyTo(null, stamp)), stamp);
+                        : editor.changeGray(key, name, new GrayRelease(rule, edit.applyTo(null, context)), context);
             }
             if (replaces != null && !replaces.equals(before.entry().md5())) {
                 return editor.conflict();
             }
-            ConfigEntry content = edit == null ? before.entry() : edit.applyTo(before.entry(), stamp);
-            return editor.changeGray(key, name, new GrayRelease(rule == null ? before.rule() : rule, content), stamp);
+            ConfigEntry content = edit == null ? before.entry() : edit.applyTo(before.entry(), context);
+            return editor.changeGray(key, name, new GrayRelease(rule == null ? before.rule() : rule, content), context);
         }
     }
 
@@ -267,7 +267,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
      *
      * @param grayMd5 that of the release's text; null for an unconditional write
      */
-    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext stamp) implements Versioned {
+    record StopGray(ConfigKey key, String name, @Nullable String grayMd5, WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             GrayRelease release = editor.state().gray().of(key).named(name);
@@ -275,7 +275,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
                 return editor.absent();
             }
             return grayMd5 == null || grayMd5.equals(release.entry().md5())
-                    ? editor.changeGray(key, name, null, stamp)
+                    ? editor.changeGray(key, name, null, context)
                     : editor.conflict();
         }
     }
@@ -290,7 +290,7 @@ public sealed interface ConfigCommand extends PersistentCommand {
             String name,
             String grayMd5,
             @Nullable String plainMd5,
-            WriteContext stamp) implements Versioned {
+            WriteContext context) implements Versioned {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             ConfigTexts texts = editor.state().texts(key);
@@ -303,8 +303,8 @@ public sealed interface ConfigCommand extends PersistentCommand {
                     || plainMd5 != null && !plainMd5.equals(plain == null ? "" : plain.md5())) {
                 return editor.conflict();
             }
-            editor.changeGray(key, name, null, stamp);
-            return editor.changeConfig(key, release.promoted(plain), stamp);
+            editor.changeGray(key, name, null, context);
+            return editor.changeConfig(key, release.promoted(plain), context);
         }
     }
 

@@ -137,7 +137,7 @@ public final class ConfigStorage {
                         var message = out.getPublishConfigBuilder()
                                 .setKey(toMessage(publish.key()))
                                 .setEdit(toMessage(publish.edit()))
-                                .setStamp(toMessage(publish.stamp()));
+                                .setStamp(toMessage(publish.context()));
                         if (publish.replaces() != null) {
                             message.setReplaces(publish.replaces());
                         }
@@ -154,7 +154,7 @@ public final class ConfigStorage {
                     .written((describe, out) -> {
                         var message = out.getDescribeConfigBuilder()
                                 .setKey(toMessage(describe.key()))
-                                .setStamp(toMessage(describe.stamp()));
+                                .setStamp(toMessage(describe.context()));
                         if (describe.description() != null) {
                             message.setDescription(describe.description());
                         }
@@ -175,12 +175,12 @@ public final class ConfigStorage {
             command(DeleteConfig.class, CommandCase.DELETE_CONFIG, FeatureLevel.HISTORY)
                     .written((delete, out) -> out.getDeleteConfigBuilder()
                             .setKey(toMessage(delete.key()))
-                            .setStamp(toMessage(delete.stamp())))
+                            .setStamp(toMessage(delete.context())))
                     .read(ConfigStorage::readDeletion),
             command(DeleteConfigIf.class, CommandCase.DELETE_CONFIG, FeatureLevel.CONDITIONAL_REMOVAL)
                     .written((delete, out) -> out.getDeleteConfigBuilder()
                             .setKey(toMessage(delete.key()))
-                            .setStamp(toMessage(delete.stamp()))
+                            .setStamp(toMessage(delete.context()))
                             .setExpectedMd5(delete.expectedMd5()))
                     .read(ConfigStorage::readDeletion),
             command(RollBackConfig.class, CommandCase.ROLL_BACK_CONFIG, FeatureLevel.HISTORY)
@@ -188,7 +188,7 @@ public final class ConfigStorage {
                         var message = out.getRollBackConfigBuilder()
                                 .setKey(toMessage(back.key()))
                                 .setVersionId(back.versionId())
-                                .setStamp(toMessage(back.stamp()));
+                                .setStamp(toMessage(back.context()));
                         if (back.expectedMd5() != null) {
                             message.setExpectedMd5(back.expectedMd5());
                         }
@@ -206,7 +206,7 @@ public final class ConfigStorage {
                             .setNamespace(rewind.namespace())
                             .setToMillis(rewind.toMillis())
                             .setToken(rewind.token())
-                            .setStamp(toMessage(rewind.stamp())))
+                            .setStamp(toMessage(rewind.context())))
                     .read(in -> {
                         var rewind = in.getRewindNamespace();
                         return new RewindNamespace(
@@ -239,7 +239,7 @@ public final class ConfigStorage {
                         var message = out.getPublishGrayBuilder()
                                 .setKey(toMessage(publish.key()))
                                 .setName(publish.name())
-                                .setStamp(toMessage(publish.stamp()));
+                                .setStamp(toMessage(publish.context()));
                         if (publish.rule() != null) {
                             message.setRule(toMessage(publish.rule()));
                         }
@@ -265,7 +265,7 @@ public final class ConfigStorage {
                         var message = out.getStopGrayBuilder()
                                 .setKey(toMessage(stop.key()))
                                 .setName(stop.name())
-                                .setStamp(toMessage(stop.stamp()));
+                                .setStamp(toMessage(stop.context()));
                         if (stop.grayMd5() != null) {
                             message.setGrayMd5(stop.grayMd5());
                         }
@@ -284,7 +284,7 @@ public final class ConfigStorage {
                                 .setKey(toMessage(promote.key()))
                                 .setName(promote.name())
                                 .setGrayMd5(promote.grayMd5())
-                                .setStamp(toMessage(promote.stamp()));
+                                .setStamp(toMessage(promote.context()));
                         if (promote.plainMd5() != null) {
                             message.setPlainMd5(promote.plainMd5());
                         }
@@ -324,10 +324,10 @@ public final class ConfigStorage {
     private static PersistentCommand readDeletion(PersistentProto.Entry in) {
         var delete = in.getDeleteConfig();
         ConfigKey key = fromMessage(delete.getKey());
-        WriteContext stamp = fromMessage(delete.getStamp());
+        WriteContext context = fromMessage(delete.getStamp());
         return delete.hasExpectedMd5()
-                ? new DeleteConfigIf(key, delete.getExpectedMd5(), stamp)
-                : new DeleteConfig(key, stamp);
+                ? new DeleteConfigIf(key, delete.getExpectedMd5(), context)
+                : new DeleteConfig(key, context);
     }
 
     private static PersistentProto.ConfigKey toMessage(ConfigKey key) {
@@ -408,29 +408,29 @@ public final class ConfigStorage {
                 edit.hasTags() ? List.copyOf(edit.getTags().getTagsList()) : null);
     }
 
-    private static PersistentProto.Stamp toMessage(WriteContext stamp) {
+    private static PersistentProto.Stamp toMessage(WriteContext context) {
         return PersistentProto.Stamp.newBuilder()
-                .setUser(stamp.user())
-                .setAddress(stamp.address())
-                .setAtMillis(stamp.atMillis())
-                .setWriteId(stamp.writeId())
-                .setVersionsMax(stamp.versionsMax())
-                .setBytesMax(stamp.bytesMax())
-                .setRules(toMessage(stamp.rules()))
-                .setMessage(stamp.message())
+                .setUser(context.user())
+                .setAddress(context.address())
+                .setAtMillis(context.atMillis())
+                .setWriteId(context.writeId())
+                .setVersionsMax(context.versionsMax())
+                .setBytesMax(context.bytesMax())
+                .setRules(toMessage(context.rules()))
+                .setMessage(context.message())
                 .build();
     }
 
-    private static WriteContext fromMessage(PersistentProto.Stamp stamp) {
+    private static WriteContext fromMessage(PersistentProto.Stamp context) {
         return new WriteContext(
-                stamp.getUser(),
-                stamp.getAddress(),
-                stamp.getAtMillis(),
-                stamp.getWriteId(),
-                stamp.getVersionsMax(),
-                stamp.getBytesMax(),
-                rules(stamp.getRules()),
-                stamp.getMessage());
+                context.getUser(),
+                context.getAddress(),
+                context.getAtMillis(),
+                context.getWriteId(),
+                context.getVersionsMax(),
+                context.getBytesMax(),
+                rules(context.getRules()),
+                context.getMessage());
     }
 
     private static int toMessage(HistoryRules rules) {

@@ -152,9 +152,9 @@ final class StateEditor {
      * Gives an entry the content of another, and records a version. Does nothing if it has that content. A removal also ends
      * its gray releases.
      */
-    PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, WriteContext stamp) {
+    PersistentChange changeConfig(ConfigKey key, @Nullable ConfigEntry content, WriteContext context) {
         if (content == null) {
-            state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, stamp));
+            state.gray().of(key).all().forEach(release -> changeGray(key, release.name(), null, context));
         }
         ConfigEntry before = state.configuration().get(key);
         if (content == null ? before == null : before != null && content.hasContentOf(before)) {
@@ -162,15 +162,15 @@ final class StateEditor {
         }
         // The clock of the member that made the change before may be ahead.
         ConfigVersion newest = state.history().newest(key);
-        boolean ownTime = stamp.rules() != HistoryRules.LEVEL_3;
+        boolean ownTime = context.rules() != HistoryRules.LEVEL_3;
         long at = Math.max(
-                stamp.atMillis(),
+                context.atMillis(),
                 before != null
                         ? before.changedMillis()
                         : newest != null
                                 ? ownTime ? newest.changedMillis() : newest.atMillis()
                                 : state.history().marks().forgotten().getOrDefault(key.namespace(), 0L));
-        ConfigEntry after = content == null ? null : content.sharingText(before).written(before, at, stamp.writeId());
+        ConfigEntry after = content == null ? null : content.sharingText(before).written(before, at, context.writeId());
         PersistentChange change = putConfig(key, after);
         if (!dryRun) {
             ConfigEntry kept = Objects.requireNonNull(before == null ? after : before);
@@ -180,8 +180,8 @@ final class StateEditor {
                             kind(before, after),
                             kept,
                             null,
-                            ownTime ? stamp.atMillis() : at,
-                            stamp,
+                            ownTime ? context.atMillis() : at,
+                            context,
                             state.configuration().size()));
         }
         return change;
@@ -199,7 +199,7 @@ final class StateEditor {
     }
 
     /** Gives a gray release the rule and content of another, and records a version. Does nothing if it has both. */
-    PersistentChange changeGray(ConfigKey key, String name, @Nullable GrayRelease content, WriteContext stamp) {
+    PersistentChange changeGray(ConfigKey key, String name, @Nullable GrayRelease content, WriteContext context) {
         ConfigTexts texts = state.texts(key);
         GrayRelease before = texts.gray().named(name);
         if (content == null
@@ -211,7 +211,7 @@ final class StateEditor {
         }
         // Later than all that a client may hold, whatever the clocks say.
         long at = Math.max(
-                stamp.atMillis(),
+                context.atMillis(),
                 1
                         + Math.max(
                                 texts.gray().changedMillis(),
@@ -220,7 +220,7 @@ final class StateEditor {
         GrayRelease after = content == null
                 ? null
                 : new GrayRelease(
-                        content.rule(), content.entry().sharingText(earlier).written(earlier, at, stamp.writeId()));
+                        content.rule(), content.entry().sharingText(earlier).written(earlier, at, context.writeId()));
         setGray(
                 key,
                 after == null
@@ -234,8 +234,8 @@ final class StateEditor {
                             kind(before, after),
                             kept.entry(),
                             kept.rule(),
-                            stamp.atMillis(),
-                            stamp,
+                            context.atMillis(),
+                            context,
                             state.configuration().size()));
         }
         return configChange(key);

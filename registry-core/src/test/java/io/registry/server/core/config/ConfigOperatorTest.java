@@ -193,7 +193,7 @@ class ConfigOperatorTest {
     @Test
     void aRemovalComparesAgainWhenItIsApplied() {
         publish(text("one"), "");
-        PersistentCommand removal = new ConfigCommand.DeleteConfigIf(KEY, entry().md5(), history.stamp(ALICE));
+        PersistentCommand removal = new ConfigCommand.DeleteConfigIf(KEY, entry().md5(), history.context(ALICE));
         publish(text("two"), "");
 
         assertThat(store.apply(removal).result()).isEqualTo(CommandResult.CONFLICT);

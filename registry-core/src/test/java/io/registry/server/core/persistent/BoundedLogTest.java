@@ -25,7 +25,7 @@ class BoundedLogTest {
 
     private static final long BYTES_MAX = 100_000;
     private static final ConfigKey KEY = new ConfigKey("", "G", "a");
-    private static final WriteContext STAMP = new WriteContext("", "", 1, 1, 30, BYTES_MAX, HistoryRules.LEVEL_5);
+    private static final WriteContext CONTEXT = new WriteContext("", "", 1, 1, 30, BYTES_MAX, HistoryRules.LEVEL_5);
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);
@@ -110,11 +110,11 @@ class BoundedLogTest {
                         CommandResult.DONE,
                         publish("other", "stale"),
                         CommandResult.CONFLICT,
-                        new ConfigCommand.RollBackConfig(KEY, 1, null, STAMP),
+                        new ConfigCommand.RollBackConfig(KEY, 1, null, CONTEXT),
                         CommandResult.DONE,
-                        new ConfigCommand.RollBackConfig(KEY, 7, null, STAMP),
+                        new ConfigCommand.RollBackConfig(KEY, 7, null, CONTEXT),
                         CommandResult.ABSENT,
-                        new ConfigCommand.DeleteConfig(new ConfigKey("", "G", "none"), STAMP),
+                        new ConfigCommand.DeleteConfig(new ConfigKey("", "G", "none"), CONTEXT),
                         CommandResult.ABSENT,
                         new AdminCommand.CreateNamespace(new Namespace("dev", "", "")),
                         CommandResult.CONFLICT,
@@ -153,7 +153,7 @@ class BoundedLogTest {
 
     private static PersistentCommand publish(String text, @Nullable String replaces) {
         return new ConfigCommand.PublishConfig(
-                KEY, new ConfigEdit(text, text, null, "", null, "", null, null), replaces, STAMP);
+                KEY, new ConfigEdit(text, text, null, "", null, "", null, null), replaces, CONTEXT);
     }
 
     private static PersistentCommand describe(String name, int length) {

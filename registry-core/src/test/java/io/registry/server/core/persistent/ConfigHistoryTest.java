@@ -53,7 +53,7 @@ class ConfigHistoryTest {
         ConfigKey edited = new ConfigKey("prod", "G", "edited");
         ConfigKey deleted = new ConfigKey("prod", "G", "deleted");
         publish(deleted, "the only copy", 100_000);
-        store.apply(new ConfigCommand.DeleteConfig(deleted, stamp(100_000)));
+        store.apply(new ConfigCommand.DeleteConfig(deleted, context(100_000)));
         for (int i = 0; i < 10; i++) {
             publish(edited, i + "x".repeat(2_000), 100_000);
         }
@@ -163,7 +163,7 @@ class ConfigHistoryTest {
         publish("a", "two", PLENTY);
 
         assertThat(store.bytes()).isEqualTo(bytes);
-        assertThat(store.growth(new ConfigCommand.DeleteConfig(key("a"), stamp(PLENTY))))
+        assertThat(store.growth(new ConfigCommand.DeleteConfig(key("a"), context(PLENTY))))
                 .isEqualTo(-bytes);
     }
 
@@ -171,7 +171,7 @@ class ConfigHistoryTest {
     void aSnapshotDoesNotDoubleSharedTexts() throws IOException {
         publish("a", "one", PLENTY);
         publish("a", "two", PLENTY);
-        store.apply(new ConfigCommand.RollBackConfig(key("a"), 1, "two", stamp(PLENTY)));
+        store.apply(new ConfigCommand.RollBackConfig(key("a"), 1, "two", context(PLENTY)));
 
         PersistentState read = roundTrip(store.state());
 
@@ -199,7 +199,7 @@ class ConfigHistoryTest {
         publish("a", "three", PLENTY);
         PersistentState before = store.state();
 
-        assertThat(store.apply(new ConfigCommand.RewindNamespace("", 1, token, stamp(PLENTY)))
+        assertThat(store.apply(new ConfigCommand.RewindNamespace("", 1, token, context(PLENTY)))
                         .result())
                 .isEqualTo(CommandResult.CONFLICT);
         assertThat(store.state()).isSameAs(before);
@@ -215,7 +215,7 @@ class ConfigHistoryTest {
             ConfigEdit edit = new ConfigEdit(text, String.format("%032x", i), "yaml", "", "shop", "", null, null);
             // Decoded, so that versions share no more strings than in a server.
             store.apply(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(
-                    new ConfigCommand.PublishConfig(key("entry-" + i % 20_000), edit, null, stamp(bound))))));
+                    new ConfigCommand.PublishConfig(key("entry-" + i % 20_000), edit, null, context(bound))))));
         }
         int versions = store.state().history().size();
         long counted = store.state().history().bytes();
@@ -246,14 +246,14 @@ class ConfigHistoryTest {
     }
 
     private void publish(ConfigKey key, String text, long bytesMax) {
-        store.apply(new ConfigCommand.PublishConfig(key, edit(text), null, stamp(bytesMax)));
+        store.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context(bytesMax)));
     }
 
     private Rewind plan(long atMillis) {
         return Rewind.plan(store.state(), "", atMillis, now, rules);
     }
 
-    private WriteContext stamp(long bytesMax) {
+    private WriteContext context(long bytesMax) {
         now++;
         return new WriteContext("alice", "127.0.0.1", now, now, 30, bytesMax, rules);
     }
@@ -311,7 +311,7 @@ class ConfigHistoryTest {
         void step() {
             clock += 3;
             long bytesMax = seed % 2 == 0 ? PLENTY : 8_000 + random.nextInt(12_000);
-            WriteContext stamp = new WriteContext(
+            WriteContext context = new WriteContext(
                     "",
                     "",
                     clock - random.nextInt(seed % 4 < 2 || rules == HistoryRules.LEVEL_5 ? 1 : 20),
@@ -322,43 +322,43 @@ class ConfigHistoryTest {
             ConfigKey key = new ConfigKey(random.nextInt(4) == 0 ? "public2" : "", "G", "e" + random.nextInt(5));
             switch (random.nextInt(12)) {
                 case 0, 1 -> {
-                    real.apply(new ConfigCommand.DeleteConfig(key, stamp));
-                    change(key, null, stamp);
+                    real.apply(new ConfigCommand.DeleteConfig(key, context));
+                    change(key, null, context);
                 }
-                case 2 -> rollBack(stamp);
-                case 3, 4 -> rewind(clock - random.nextInt(120), stamp);
+                case 2 -> rollBack(context);
+                case 3, 4 -> rewind(clock - random.nextInt(120), context);
                 case 5 -> trim(clock - 100, bytesMax);
                 default -> {
                     String text = random.nextInt(3) + "x".repeat(random.nextInt(8) == 0 ? 2_500 : 0);
-                    real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, stamp));
-                    change(key, text, stamp);
+                    real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context));
+                    change(key, text, context);
                 }
             }
             compare();
         }
 
-        private void rollBack(WriteContext stamp) {
+        private void rollBack(WriteContext context) {
             if (!all.isEmpty()) {
                 Change to = all.get(random.nextInt(all.size()));
-                CommandResult result = real.apply(new ConfigCommand.RollBackConfig(to.key, to.id, null, stamp))
+                CommandResult result = real.apply(new ConfigCommand.RollBackConfig(to.key, to.id, null, context))
                         .result();
                 assertThat(result).isEqualTo(kept.contains(to) ? CommandResult.DONE : CommandResult.ABSENT);
                 if (kept.contains(to)) {
-                    change(to.key, to.kept(), stamp);
+                    change(to.key, to.kept(), context);
                 }
             }
         }
 
-        private void rewind(long to, WriteContext stamp) {
+        private void rewind(long to, WriteContext context) {
             Map<ConfigKey, String> then = new TreeMap<>();
             all.stream()
                     .filter(change -> change.at <= to)
                     .forEach(change -> then.compute(change.key, (key, old) -> change.after));
-            Rewind plan = Rewind.plan(real.state(), "", to, stamp.atMillis(), rules);
+            Rewind plan = Rewind.plan(real.state(), "", to, context.atMillis(), rules);
             if (kept.size() == all.size() && !all.isEmpty() && to >= all.get(0).at) {
                 assertThat(plan.isComplete()).as("seed %s", seed).isTrue();
             }
-            PersistentChange told = real.apply(new ConfigCommand.RewindNamespace("", to, plan.token(), stamp))
+            PersistentChange told = real.apply(new ConfigCommand.RewindNamespace("", to, plan.token(), context))
                     .change();
             assertThat(told.configs().stream().map(ConfigChange::key))
                     .containsExactlyElementsOf(
@@ -367,7 +367,7 @@ class ConfigHistoryTest {
                     .forEach(step -> change(
                             step.key(),
                             step.target() == null ? null : step.target().text(),
-                            stamp));
+                            context));
             for (int i = 0; i < 5 && plan.deletionsKnown(); i++) {
                 ConfigKey key = key("e" + i);
                 if (!plan.incomplete().contains(key)) {
@@ -386,7 +386,7 @@ class ConfigHistoryTest {
             fit(bytesMax, null);
         }
 
-        private void change(ConfigKey key, @Nullable String text, WriteContext stamp) {
+        private void change(ConfigKey key, @Nullable String text, WriteContext context) {
             String before = texts.get(key);
             if (Objects.equals(before, text)) {
                 return;
@@ -407,16 +407,16 @@ class ConfigHistoryTest {
                         .orElse(0);
             }
             texts.compute(key, (unused, old) -> text);
-            Change change = new Change(all.size() + 1, key, before, text, Math.max(earlier, stamp.atMillis()));
+            Change change = new Change(all.size() + 1, key, before, text, Math.max(earlier, context.atMillis()));
             all.add(change);
             kept.add(change);
-            while (of(key).size() > stamp.versionsMax()
+            while (of(key).size() > context.versionsMax()
                     || rules == HistoryRules.LEVEL_3
-                            && bytes(kept) > stamp.bytesMax()
-                            && bytes(of(key)) > stamp.bytesMax() / 4) {
+                            && bytes(kept) > context.bytesMax()
+                            && bytes(of(key)) > context.bytesMax() / 4) {
                 kept.remove(of(key).get(0));
             }
-            fit(stamp.bytesMax(), key);
+            fit(context.bytesMax(), key);
         }
 
         private void fit(long bytesMax, @Nullable ConfigKey changed) {

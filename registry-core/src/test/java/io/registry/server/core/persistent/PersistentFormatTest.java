@@ -57,12 +57,12 @@ class PersistentFormatTest {
     private static final Permission PERMISSION = new Permission("reader", "dev:*:*", "r");
     private static final ConfigKey CONFIG = new ConfigKey("dev", "shop", "app.yaml");
 
-    private static final WriteContext STAMP = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000);
+    private static final WriteContext CONTEXT = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000);
     private static final PersistentCommand PUBLISH = new ConfigCommand.PublishConfig(
             CONFIG,
             new ConfigEdit("a: c", "md5-2", "yaml", "key", "app", "caller", "größer", List.of("x", "y")),
             "md5",
-            STAMP);
+            CONTEXT);
 
     private static final PersistentCommand MARK =
             new AdminCommand.SetImportMarks(List.of(new ImportMark("user a", "b:1", "c")));
@@ -108,11 +108,11 @@ class PersistentFormatTest {
             PUBLISH,
             MARK,
             new AdminCommand.ClearImportMarks(),
-            new ConfigCommand.DeleteConfig(CONFIG, STAMP),
-            new ConfigCommand.DeleteConfigIf(CONFIG, "md5", STAMP),
-            new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), STAMP),
-            new ConfigCommand.RollBackConfig(CONFIG, 27, "", STAMP),
-            new ConfigCommand.RewindNamespace("dev", 28, "token", STAMP),
+            new ConfigCommand.DeleteConfig(CONFIG, CONTEXT),
+            new ConfigCommand.DeleteConfigIf(CONFIG, "md5", CONTEXT),
+            new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), CONTEXT),
+            new ConfigCommand.RollBackConfig(CONFIG, 27, "", CONTEXT),
+            new ConfigCommand.RewindNamespace("dev", 28, "token", CONTEXT),
             new ConfigCommand.TrimHistory(29, 30),
             new ConfigCommand.RestoreVersion(new ConfigVersion(
                     31,
@@ -151,9 +151,9 @@ class PersistentFormatTest {
                             new GrayRule("beta", GrayRule.Kind.ADDRESSES, "127.0.1.0/24"),
                             new ConfigEntry("d", "e", "yaml", "f", "g", 1, 2, 3))),
             new ConfigCommand.PublishGray(
-                    CONFIG, "canary", CANARY, new ConfigEdit("h", "i", null, "j", null, "", null, null), "k", STAMP),
-            new ConfigCommand.PromoteGray(CONFIG, "canary", "i", "", STAMP),
-            new ConfigCommand.StopGray(CONFIG, "other", "l", STAMP));
+                    CONFIG, "canary", CANARY, new ConfigEdit("h", "i", null, "j", null, "", null, null), "k", CONTEXT),
+            new ConfigCommand.PromoteGray(CONFIG, "canary", "i", "", CONTEXT),
+            new ConfigCommand.StopGray(CONFIG, "other", "l", CONTEXT));
 
     private static final List<PersistentCommand> TRAFFIC = List.of(
             new TrafficCommand.PutZone(new Zone("east", List.of("127.0.1.0/24", "fd00::/8"))),
@@ -271,9 +271,9 @@ class PersistentFormatTest {
 
     @Test
     void theRulesOfLevelFiveKeepTheirBytesAndNeedTheirLevel() throws IOException {
-        WriteContext stamp = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
+        WriteContext context = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
         for (PersistentCommand command : List.of(
-                new ConfigCommand.DeleteConfig(CONFIG, stamp),
+                new ConfigCommand.DeleteConfig(CONFIG, context),
                 new ConfigCommand.TrimHistory(29, 30, HistoryRules.LEVEL_5))) {
             byte[] bytes = Golden.verified(
                     "command." + command.getClass().getSimpleName() + ".level5", CommandCodec.encode(command));

@@ -20,7 +20,7 @@ public final class ForeignNodes {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForeignNodes.class);
 
-    /** A stranger at a member's address is called several times a second; this outlasts its restart. */
+    /** A foreign node at a member's address is called several times a second; this outlasts its restart. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
     private final ClusterMember self;
@@ -54,7 +54,7 @@ public final class ForeignNodes {
     /** Returns whether a node belongs to another cluster, and remembers the answer. */
     public boolean recognize(Introduction other) {
         Introduction own = own();
-        if (!other.isStrangerTo(own)) {
+        if (!other.isForeignTo(own)) {
             metNanos.remove(other.http());
             return false;
         }
@@ -81,14 +81,14 @@ public final class ForeignNodes {
         return node.clusterId().isEmpty() ? node.members().toString() : node.clusterId();
     }
 
-    /** Returns the HTTP addresses of the strangers, in order. */
+    /** Returns the HTTP addresses of the foreign nodes, in order. */
     public List<String> addresses() {
         long now = nanos.getAsLong();
         metNanos.values().removeIf(met -> now - met > REMEMBERED.toNanos());
         return metNanos.keySet().stream().sorted().toList();
     }
 
-    /** Returns whether strangers have the addresses of most members, so that this node's cluster has been replaced. */
+    /** Returns whether foreign nodes have the addresses of most members, so that this node's cluster has been replaced. */
     public boolean holdMajority() {
         List<String> addresses = addresses();
         List<ClusterMember> members = known.get().members();
@@ -98,7 +98,7 @@ public final class ForeignNodes {
         return taken > members.size() / 2;
     }
 
-    /** Call when this node leaves its cluster, whose strangers need not be those of the next. */
+    /** Call when this node leaves its cluster, whose foreign nodes need not be those of the next. */
     public void forget() {
         lineage = () -> Lineage.UNKNOWN;
         metNanos.clear();

@@ -34,7 +34,7 @@ public record Introduction(String http, String clusterId, List<NodeId> members, 
     }
 
     /** Where an id is missing, the members decide: their ids are random too, and no two clusters share one. */
-    boolean isStrangerTo(Introduction other) {
+    boolean isForeignTo(Introduction other) {
         if (lineage.contradicts(other.lineage)) {
             return true;
         }

@@ -43,11 +43,11 @@ public final class RaftPortClient implements Closeable {
     }
 
     /** The node at the address belongs to another cluster. */
-    public static final class Stranger extends Unreached {
+    public static final class ForeignNode extends Unreached {
 
         private static final long serialVersionUID = 1L;
 
-        private Stranger() {
+        private ForeignNode() {
             super("it belongs to another cluster");
         }
     }
@@ -55,7 +55,7 @@ public final class RaftPortClient implements Closeable {
     /**
      * A connection.
      *
-     * @param introduced what this node has said of itself, if the callee was no stranger then
+     * @param introduced what this node has said of itself, if the callee was no foreign node then
      */
     private record Connection(
             RaftPortSocket socket, @Nullable Introduction introduced) {}
@@ -63,17 +63,17 @@ public final class RaftPortClient implements Closeable {
     private final InetSocketAddress address;
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final ForeignNodes strangers;
+    private final ForeignNodes foreignNodes;
     private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
 
     /** Connects lazily. {@code tls} is null for plain text. */
     public RaftPortClient(
-            InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, ForeignNodes strangers) {
+            InetSocketAddress address, PeerSecret secret, @Nullable SocketTls tls, ForeignNodes foreignNodes) {
         this.address = address;
         this.secret = secret;
         this.tls = tls;
-        this.strangers = strangers;
+        this.foreignNodes = foreignNodes;
     }
 
     /**
@@ -87,7 +87,7 @@ public final class RaftPortClient implements Closeable {
         if (pooled != null) {
             try {
                 return exchange(introduced(pooled, millis), kind, request, millis);
-            } catch (SocketTimeoutException | Refused | Stranger e) {
+            } catch (SocketTimeoutException | Refused | ForeignNode e) {
                 throw e;
             } catch (IOException e) {
                 // The member closed the idle connection; retry on a new one.
@@ -107,7 +107,7 @@ public final class RaftPortClient implements Closeable {
             try {
                 var unused = roundTrip(connection.socket, RaftPortServer.PROBE, new byte[0], millis);
                 connection = introduced(connection, millis);
-            } catch (Stranger e) {
+            } catch (ForeignNode e) {
                 throw e;
             } catch (IOException e) {
                 connection = null;
@@ -119,7 +119,7 @@ public final class RaftPortClient implements Closeable {
     private Connection connect(int millis) throws Unreached {
         try {
             return introduced(new Connection(RaftPortSocket.connect(address, secret, tls), null), millis);
-        } catch (Stranger e) {
+        } catch (ForeignNode e) {
             throw e;
         } catch (IOException e) {
             throw new Unreached(e);
@@ -128,7 +128,7 @@ public final class RaftPortClient implements Closeable {
 
     /** Makes sure that the callee knows which cluster this node belongs to now. After a failure the connection is gone. */
     private Connection introduced(Connection connection, int millis) throws IOException {
-        Introduction own = strangers.own();
+        Introduction own = foreignNodes.own();
         if (own.repeats(connection.introduced)) {
             return connection;
         }
@@ -144,9 +144,9 @@ public final class RaftPortClient implements Closeable {
             socket.close();
             throw e;
         }
-        if (strangers.recognize(callee)) {
+        if (foreignNodes.recognize(callee)) {
             release(new Connection(socket, null));
-            throw new Stranger();
+            throw new ForeignNode();
         }
         return new Connection(socket, own);
     }
@@ -154,7 +154,7 @@ public final class RaftPortClient implements Closeable {
     /** An older member knows no introductions and checks no caller, but it names its members. */
     private Introduction olderMember(RaftPortSocket socket, int millis) throws IOException {
         RaftPortSocket.Frame response =
-                roundTrip(socket, RaftPortMessages.HELLO, RaftPortMessages.encode(strangers.self()), millis);
+                roundTrip(socket, RaftPortMessages.HELLO, RaftPortMessages.encode(foreignNodes.self()), millis);
         if (response.kind() == RaftPortServer.REFUSED) {
             throw new IOException(new String(response.content(), StandardCharsets.UTF_8));
         }
@@ -164,10 +164,10 @@ public final class RaftPortClient implements Closeable {
 
     private byte[] exchange(Connection connection, int kind, byte[] request, int millis) throws IOException {
         RaftPortSocket.Frame response = roundTrip(connection.socket, kind, request, millis);
-        if (response.kind() == RaftPortServer.STRANGER) {
+        if (response.kind() == RaftPortServer.FOREIGN_NODE) {
             // The callee has joined another cluster since the introduction, which the next call repeats.
             release(new Connection(connection.socket, null));
-            throw new Stranger();
+            throw new ForeignNode();
         }
         release(connection);
         if (response.kind() == RaftPortServer.REFUSED) {

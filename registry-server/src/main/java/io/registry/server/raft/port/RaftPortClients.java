@@ -19,19 +19,19 @@ public final class RaftPortClients implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final ForeignNodes strangers;
+    private final ForeignNodes foreignNodes;
     private final Map<String, RaftPortClient> byAddress = new ConcurrentHashMap<>();
 
-    public RaftPortClients(PeerSecret secret, @Nullable SocketTls tls, ForeignNodes strangers) {
+    public RaftPortClients(PeerSecret secret, @Nullable SocketTls tls, ForeignNodes foreignNodes) {
         this.secret = secret;
         this.tls = tls;
-        this.strangers = strangers;
+        this.foreignNodes = foreignNodes;
     }
 
     /** Returns the client to {@code host:port}. */
     public RaftPortClient to(String address) {
         return byAddress.computeIfAbsent(
-                address, each -> new RaftPortClient(socketAddress(each), secret, tls, strangers));
+                address, each -> new RaftPortClient(socketAddress(each), secret, tls, foreignNodes));
     }
 
     public static InetSocketAddress socketAddress(String address) {

@@ -46,7 +46,7 @@ public final class RaftPortServer implements Closeable {
     static final int PROBE = 255;
     public static final int REFUSED = 254;
     public static final int ANSWERED = 253;
-    static final int STRANGER = 252;
+    static final int FOREIGN_NODE = 252;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftPortServer.class);
 
@@ -63,7 +63,7 @@ public final class RaftPortServer implements Closeable {
 
     private final PeerSecret secret;
     private final @Nullable SocketTls tls;
-    private final ForeignNodes strangers;
+    private final ForeignNodes foreignNodes;
     private final Handler handler;
     private final ExecutorService threads;
     private final ServerSocket server;
@@ -76,13 +76,13 @@ public final class RaftPortServer implements Closeable {
     public RaftPortServer(
             PeerSecret secret,
             @Nullable SocketTls tls,
-            ForeignNodes strangers,
+            ForeignNodes foreignNodes,
             Handler handler,
             ExecutorService threads)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
-        this.strangers = strangers;
+        this.foreignNodes = foreignNodes;
         this.handler = handler;
         this.threads = threads;
         this.server = new ServerSocket();
@@ -188,11 +188,11 @@ public final class RaftPortServer implements Closeable {
         if (request.kind() == PROBE) {
             return new RaftPortSocket.Frame(PROBE, new byte[0]);
         }
-        if (caller != null && strangers.recognize(caller)) {
-            return new RaftPortSocket.Frame(STRANGER, RaftPortMessages.encode(strangers.own()));
+        if (caller != null && foreignNodes.recognize(caller)) {
+            return new RaftPortSocket.Frame(FOREIGN_NODE, RaftPortMessages.encode(foreignNodes.own()));
         }
         if (request.kind() == RaftPortMessages.INTRODUCE) {
-            return new RaftPortSocket.Frame(ANSWERED, RaftPortMessages.encode(strangers.own()));
+            return new RaftPortSocket.Frame(ANSWERED, RaftPortMessages.encode(foreignNodes.own()));
         }
         try {
             if (caller == null) {

@@ -27,7 +27,7 @@ class LineageTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {3, 4, 5})
-    void uncommittedEntriesBelowASnapshotMakeNoStranger(long snapshot) throws IOException {
+    void uncommittedEntriesBelowASnapshotMakeNoForeignNode(long snapshot) throws IOException {
         Lineage deposed = read(TermIndex.valueOf(2, snapshot), LEADER, 1, 1, 1, 1, 2, 2);
 
         assertThat(deposed.contradicts(read(null, LEADER, 1, 1, 2, 2, 2, 2))).isFalse();

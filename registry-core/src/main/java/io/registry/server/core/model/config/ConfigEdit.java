@@ -27,19 +27,19 @@ public record ConfigEdit(
     }
 
     /** Returns the edited content, with the times and ids of a new entry. */
-    public ConfigEntry applyTo(@Nullable ConfigEntry before, WriteContext stamp) {
+    public ConfigEntry applyTo(@Nullable ConfigEntry before, WriteContext context) {
         return new ConfigEntry(
                 text,
                 md5,
                 typeAfter(before),
                 encryptedDataKey,
                 application != null ? application : before == null ? defaultApplication : before.application(),
-                stamp.atMillis(),
-                stamp.atMillis(),
-                stamp.writeId(),
+                context.atMillis(),
+                context.atMillis(),
+                context.writeId(),
                 description != null ? description : before == null ? "" : before.description(),
                 tags != null ? tags : before == null ? List.of() : before.tags(),
-                ConfigEntry.idOf(stamp.writeId()));
+                ConfigEntry.idOf(context.writeId()));
     }
 
     /** The text may hold secrets. */

@@ -33,7 +33,7 @@ public final class ConfigHistory {
             0,
             HistoryMarks.NONE);
 
-    private final TreePMap<ConfigKey, EntryVersions> trails;
+    private final TreePMap<ConfigKey, EntryVersions> byKey;
     private final TreePMap<Long, ConfigVersion> byId;
 
     /** The entries that can lose a version for its age, the oldest first. */
@@ -47,14 +47,14 @@ public final class ConfigHistory {
     private final HistoryMarks marks;
 
     private ConfigHistory(
-            TreePMap<ConfigKey, EntryVersions> trails,
+            TreePMap<ConfigKey, EntryVersions> byKey,
             TreePMap<Long, ConfigVersion> byId,
             TreePSet<Rank> byAge,
             TreePSet<Rank> bySize,
             HistoryShares shares,
             long bytes,
             HistoryMarks marks) {
-        this.trails = trails;
+        this.byKey = byKey;
         this.byId = byId;
         this.byAge = byAge;
         this.bySize = bySize;
@@ -84,12 +84,12 @@ public final class ConfigHistory {
 
     /** Returns the versions of an entry and of its gray releases, the newest first. */
     public List<ConfigVersion> versions(ConfigKey key) {
-        return List.copyOf(trail(key).versions().descendingMap().values());
+        return List.copyOf(versionsOf(key).versions().descendingMap().values());
     }
 
     /** Returns the latest version of the plain text. */
     public @Nullable ConfigVersion newest(ConfigKey key) {
-        for (ConfigVersion each : trail(key).versions().descendingMap().values()) {
+        for (ConfigVersion each : versionsOf(key).versions().descendingMap().values()) {
             if (each.gray() == null) {
                 return each;
             }
@@ -99,12 +99,12 @@ public final class ConfigHistory {
 
     /** Returns the entries of a namespace that have versions, in order. */
     public Set<ConfigKey> keys(String namespace) {
-        return ConfigKey.within(namespace, trails).keySet();
+        return ConfigKey.within(namespace, byKey).keySet();
     }
 
     /** Returns all versions, by entry and then the oldest first. */
     public Stream<ConfigVersion> all() {
-        return trails.values().stream().flatMap(each -> each.versions().values().stream());
+        return byKey.values().stream().flatMap(each -> each.versions().values().stream());
     }
 
     public HistoryMarks marks() {
@@ -126,7 +126,7 @@ public final class ConfigHistory {
     }
 
     /**
-     * Adds the version of a change, and drops what exceeds the stamp's bounds.
+     * Adds the version of a change, and drops what exceeds the context's bounds.
      *
      * @param entries the number of entries that exist
      */
@@ -136,31 +136,33 @@ public final class ConfigHistory {
             ConfigEntry entry,
             @Nullable GrayRule gray,
             long atMillis,
-            WriteContext stamp,
+            WriteContext context,
             int entries) {
         ConfigHistory history = plus(new ConfigVersion(
                 marks.lastId() + 1,
                 key,
                 change,
                 entry,
-                stamp.user(),
-                stamp.address(),
+                context.user(),
+                context.address(),
                 atMillis,
-                stamp.message(),
+                context.message(),
                 gray));
         history = history.with(history.marks.recording(atMillis));
-        for (EntryVersions own = history.trail(key); history.mustShorten(own, stamp); own = history.trail(key)) {
+        for (EntryVersions own = history.versionsOf(key);
+                history.mustShorten(own, context);
+                own = history.versionsOf(key)) {
             history = history.minus(own.oldest().id());
         }
-        return history.within(stamp.bytesMax(), stamp.rules(), entries, key);
+        return history.within(context.bytesMax(), context.rules(), entries, key);
     }
 
-    private boolean mustShorten(EntryVersions own, WriteContext stamp) {
+    private boolean mustShorten(EntryVersions own, WriteContext context) {
         return !own.isEmpty()
-                && (own.versions().size() > stamp.versionsMax()
-                        || stamp.rules() == HistoryRules.LEVEL_3
-                                && bytes > stamp.bytesMax()
-                                && own.bytes() > stamp.bytesMax() / PARTS_MIN);
+                && (own.versions().size() > context.versionsMax()
+                        || context.rules() == HistoryRules.LEVEL_3
+                                && bytes > context.bytesMax()
+                                && own.bytes() > context.bytesMax() / PARTS_MIN);
     }
 
     /** Drops versions from before a time, except the last few of each entry, and then what exceeds a size. */
@@ -175,7 +177,7 @@ public final class ConfigHistory {
     /** Drops all versions of an entry. */
     public ConfigHistory without(ConfigKey key) {
         ConfigHistory history = this;
-        for (long id : trail(key).versions().keySet()) {
+        for (long id : versionsOf(key).versions().keySet()) {
             history = history.minus(id);
         }
         return history;
@@ -188,7 +190,8 @@ public final class ConfigHistory {
                     switch (rules) {
                         case LEVEL_3 -> history.nextToDropFromPool(bytesMax / Math.max(PARTS_MIN, entries));
                         case LEVEL_5 ->
-                            history.shares.nextToDrop(changed == null ? EntryVersions.NONE : history.trail(changed));
+                            history.shares.nextToDrop(
+                                    changed == null ? EntryVersions.NONE : history.versionsOf(changed));
                     });
         }
         return history;
@@ -203,20 +206,20 @@ public final class ConfigHistory {
 
     /** Adds a version with an unused id, whatever the bounds. */
     public ConfigHistory plus(ConfigVersion version) {
-        EntryVersions before = trail(version.key());
+        EntryVersions before = versionsOf(version.key());
         EntryVersions after = before.plus(version);
         return with(version.key(), before, after, byId.plus(version.id(), version), marks.using(version.id()));
     }
 
     private ConfigHistory minus(long id) {
         ConfigVersion version = Objects.requireNonNull(byId.get(id));
-        EntryVersions before = trail(version.key());
+        EntryVersions before = versionsOf(version.key());
         EntryVersions after = before.minus(version);
         return with(version.key(), before, after, byId.minus(id), marks.forgetting(version));
     }
 
     public ConfigHistory with(HistoryMarks newMarks) {
-        return new ConfigHistory(trails, byId, byAge, bySize, shares, bytes, newMarks);
+        return new ConfigHistory(byKey, byId, byAge, bySize, shares, bytes, newMarks);
     }
 
     private ConfigHistory with(
@@ -226,7 +229,7 @@ public final class ConfigHistory {
             TreePMap<Long, ConfigVersion> newById,
             HistoryMarks newMarks) {
         return new ConfigHistory(
-                after.isEmpty() ? trails.minus(key) : trails.plus(key, after),
+                after.isEmpty() ? byKey.minus(key) : byKey.plus(key, after),
                 newById,
                 Rank.moved(byAge, before.byAge(), after.byAge()),
                 Rank.moved(bySize, before.bySize(), after.bySize()),
@@ -235,8 +238,8 @@ public final class ConfigHistory {
                 newMarks);
     }
 
-    private EntryVersions trail(ConfigKey key) {
-        return trails.getOrDefault(key, EntryVersions.NONE);
+    private EntryVersions versionsOf(ConfigKey key) {
+        return byKey.getOrDefault(key, EntryVersions.NONE);
     }
 
     /** All else follows from the versions and the marks. */

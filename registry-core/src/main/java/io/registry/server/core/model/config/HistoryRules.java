@@ -10,7 +10,7 @@ public enum HistoryRules {
     LEVEL_3,
 
     /**
-     * Each namespace has its {@linkplain HistoryShares shares}. A version keeps the time of its stamp, so that a
+     * Each namespace has its {@linkplain HistoryShares shares}. A version keeps the time of its write, so that a
      * {@code Rewind} can tell a clock that was ahead.
      */
     LEVEL_5

@@ -24,11 +24,11 @@ record HistoryShares(TreePMap<Owner, Share> shares, TreePMap<Rank, Owner> larges
         private static final Comparator<Owner> ORDER =
                 Comparator.comparing(Owner::namespace).thenComparing(Owner::creations);
 
-        static Owner of(EntryVersions trail) {
-            ConfigVersion oldest = trail.oldest();
+        static Owner of(EntryVersions entry) {
+            ConfigVersion oldest = entry.oldest();
             return new Owner(
                     oldest.key().namespace(),
-                    trail.versions().size() == 1 && oldest.change() == ConfigVersion.Change.CREATED);
+                    entry.versions().size() == 1 && oldest.change() == ConfigVersion.Change.CREATED);
         }
 
         @Override
@@ -46,14 +46,14 @@ record HistoryShares(TreePMap<Owner, Share> shares, TreePMap<Rank, Owner> larges
     record Share(long bytes, TreePSet<Long> oldest, TreePSet<Rank> bySize) {
         static final Share NONE = new Share(0, TreePSet.empty(), TreePSet.empty());
 
-        Share plus(EntryVersions trail) {
+        Share plus(EntryVersions entry) {
             return new Share(
-                    bytes + trail.bytes(), oldest.plus(trail.oldest().id()), Rank.moved(bySize, null, trail.bySize()));
+                    bytes + entry.bytes(), oldest.plus(entry.oldest().id()), Rank.moved(bySize, null, entry.bySize()));
         }
 
-        Share minus(EntryVersions trail) {
+        Share minus(EntryVersions entry) {
             return new Share(
-                    bytes - trail.bytes(), oldest.minus(trail.oldest().id()), Rank.moved(bySize, trail.bySize(), null));
+                    bytes - entry.bytes(), oldest.minus(entry.oldest().id()), Rank.moved(bySize, entry.bySize(), null));
         }
 
         Rank rank() {
@@ -70,8 +70,8 @@ record HistoryShares(TreePMap<Owner, Share> shares, TreePMap<Rank, Owner> larges
                 : without.with(Owner.of(after), without.share(after).plus(after));
     }
 
-    private Share share(EntryVersions trail) {
-        return shares.getOrDefault(Owner.of(trail), Share.NONE);
+    private Share share(EntryVersions entry) {
+        return shares.getOrDefault(Owner.of(entry), Share.NONE);
     }
 
     private HistoryShares with(Owner owner, Share share) {

@@ -20,7 +20,7 @@ public record WriteContext(
         HistoryRules rules,
         String message) {
 
-    /** A stamp without a message. */
+    /** A context without a message. */
     public WriteContext(
             String user,
             String address,
@@ -32,7 +32,7 @@ public record WriteContext(
         this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, "");
     }
 
-    /** A stamp as members below {@code FeatureLevel.HISTORY_SHARES} make it. */
+    /** A context as members below {@code FeatureLevel.HISTORY_SHARES} make it. */
     public WriteContext(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
         this(user, address, atMillis, writeId, versionsMax, bytesMax, HistoryRules.LEVEL_3);
     }

@@ -7,18 +7,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Reports nodes of another cluster that call this one, or have the address of a member. Any thread. */
-public final class StrangerProblems implements ProblemSource {
+public final class ForeignNodeProblems implements ProblemSource {
 
-    private final Supplier<List<String>> strangers;
+    private final Supplier<List<String>> foreignNodes;
 
-    /** {@code strangers} supplies their HTTP addresses. */
-    public StrangerProblems(Supplier<List<String>> strangers) {
-        this.strangers = strangers;
+    /** {@code foreignNodes} supplies their HTTP addresses. */
+    public ForeignNodeProblems(Supplier<List<String>> foreignNodes) {
+        this.foreignNodes = foreignNodes;
     }
 
     @Override
     public void collect(Consumer<Problem> found) {
-        for (String address : strangers.get()) {
+        for (String address : foreignNodes.get()) {
             found.accept(Reason.OTHER_CLUSTER.critical(address));
         }
     }
