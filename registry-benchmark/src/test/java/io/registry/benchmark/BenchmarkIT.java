@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The built jar against a real server. Only on Linux does every row have a figure. */
 @EnabledOnOs(OS.LINUX)
+@Tag("delivery")
 @Tag("long")
 class BenchmarkIT {
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the command sends and counts, and how it ends when its arguments or the server's results are wrong. */
+@Tag("delivery")
 class BenchmarkTest {
 
     private static final String ESTATE = "--scenarios memory --warm-up 0 --apps 1 --services 1 --follows 1 ";

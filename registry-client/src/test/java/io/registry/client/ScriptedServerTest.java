@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the client takes what servers do that ours does not do, or not on demand. */
+@Tag("sdk")
 class ScriptedServerTest extends WithStubServer {
 
     private static final ServiceKey SERVICE = new ServiceKey("public", "DEFAULT_GROUP", "s");

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A check that cannot object is worth nothing: each rule is taken from the protocol in turn, and something must notice.
  * Where one rule stands behind another, both are taken.
  */
+@Tag("simulation")
 @Tag("long")
 class SimulationAblationTest {
 

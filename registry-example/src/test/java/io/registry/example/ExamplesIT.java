@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each demonstration, by the command of the manual and with another port. */
+@Tag("delivery")
 class ExamplesIT extends WithServer {
 
     @Test

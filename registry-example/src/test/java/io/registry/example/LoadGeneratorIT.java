@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The load generator, by the command of the manual and with another port. */
+@Tag("delivery")
 @Tag("long")
 class LoadGeneratorIT extends WithServer {
 

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The two applications of Spring Boot as processes, by the commands of the manual and with another registry. */
+@Tag("delivery")
 class SpringPairIT {
 
     private static final Pattern GREETING = Pattern.compile("greeting on port (\\d+);");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each fault, as clients see it: one application is registered, another one follows the service. */
 @ExtendWith(RegistryExtension.class)
+@Tag("sdk")
 class FaultSwitchIT {
 
     private final Registry registry;

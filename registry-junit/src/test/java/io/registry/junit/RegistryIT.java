@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a registry takes and gives back. */
+@Tag("sdk")
 class RegistryIT {
 
     @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** The manual's recipe for AOT: what the Maven goal {@code process-aot} does, and then a run on the JVM. */
+@Tag("spring")
 @Tag("long")
 class AheadOfTimeIT {
 

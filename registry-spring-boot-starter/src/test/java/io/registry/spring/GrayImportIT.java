@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.HttpMethod;
 
 /** Imported entries under a gray release. */
+@Tag("spring")
 class GrayImportIT extends WithImports {
 
     private static final String IMPORT = "registry:shop.properties";

@@ -9,6 +9,7 @@ import io.registry.junit.RegistryExtension;
 import io.registry.spring.WithImports.App;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.web.client.RestClient;
 
 /** Imports from a registry where everybody has to log in. */
+@Tag("spring")
 class ImportAccessIT {
 
     private static final String ADMIN = "the-password-of-nacos";

@@ -7,6 +7,7 @@ import io.registry.client.ConfigFactory;
 import io.registry.junit.Registry;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -18,6 +19,7 @@ import org.springframework.test.annotation.DirtiesContext;
         classes = WithImports.Application.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {"spring.config.import=registry:orders.yaml", "registry.import.timeout=90s"})
+@Tag("spring")
 class ImportRecipeIT {
 
     static final Registry registry = Registry.started();

@@ -7,12 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /** Changes under a stand-in for jasypt-spring-boot, which wraps every property source. Its cipher is Base64. */
+@Tag("spring")
 class JasyptIT extends WithImports {
 
     private static final String ORDERS = "orders.properties";

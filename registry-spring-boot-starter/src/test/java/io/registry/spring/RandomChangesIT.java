@@ -43,6 +43,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestClient;
 
 /** Random edits, deletions, bad texts, nested imports and outages, while threads call a gateway and its beans. */
+@Tag("spring")
 class RandomChangesIT extends WithImports {
 
     private static final String IMPORTS = "registry:main.yaml,optional:registry:extra.yaml";

@@ -33,6 +33,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /** An application of Spring Boot 3.5 is registered, reports its health, follows an entry and leaves in order, as those of 4 do. */
+@Tag("spring")
 class SpringBoot3IT {
 
     /** What the starter brings; all of Spring is the application's. */

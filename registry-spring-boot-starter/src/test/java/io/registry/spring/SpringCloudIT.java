@@ -36,6 +36,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /** What applications have of Spring Cloud and its neighbours works with this registry, on its defaults. */
+@Tag("spring")
 class SpringCloudIT {
 
     private final Applications applications = new Applications(SERVER.serverAddr());

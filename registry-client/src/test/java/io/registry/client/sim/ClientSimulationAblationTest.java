@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation objects to clients that lack one of their rules. */
+@Tag("simulation")
 @Tag("long")
 class ClientSimulationAblationTest {
 

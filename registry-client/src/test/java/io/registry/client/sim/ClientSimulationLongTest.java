@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same as {@link ClientSimulationTest}, for longer. */
+@Tag("simulation")
 @Tag("long")
 class ClientSimulationLongTest {
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same as {@link NamingSimulationTest}, for longer. */
+@Tag("simulation")
 @Tag("long")
 class NamingSimulationLongTest {
 

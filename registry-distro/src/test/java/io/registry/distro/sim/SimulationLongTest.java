@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same as {@link SimulationTest}, for longer. */
+@Tag("simulation")
 @Tag("long")
 class SimulationLongTest {
 

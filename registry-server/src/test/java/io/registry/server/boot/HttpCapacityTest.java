@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever clients do on the HTTP port, probes and diagnosis are answered, and they tell what is short. */
+@Tag("limits")
 @Tag("slow")
 class HttpCapacityTest {
 

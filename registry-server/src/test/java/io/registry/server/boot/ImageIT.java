@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dtests.image.store=DIRECTORY} keeps the layers outside {@code target}, and {@code -Dtests.image.reuse}
  * takes the last image unchanged.
  */
+@Tag("delivery")
 @Tag("long")
 class ImageIT {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole nodes in this JVM: what they open, replicate, report and leave behind. */
+@Tag("protocols")
 @Tag("slow")
 class RegistryNodeTest {
 

@@ -56,6 +56,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dtests.nacos=HOST:PORT} and {@code -Dtests.nacos.password} name; the tests write to it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("migration")
 @Tag("slow")
 class TransferTest {
 

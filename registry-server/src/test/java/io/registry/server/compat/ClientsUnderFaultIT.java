@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtests.fault.client-minutes} sets the length of the long run, and {@code -Dtests.fault.seed} its seed.
  */
+@Tag("faults")
 @Tag("long")
 class ClientsUnderFaultIT {
 

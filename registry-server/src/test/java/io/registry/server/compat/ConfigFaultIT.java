@@ -33,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>{@code -Dtests.config.minutes} sets the length of the long run, and {@code -Dtests.config.seed} its seed.
  */
+@Tag("faults")
 @Tag("long")
 class ConfigFaultIT {
     private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("tests.config.minutes", 2));

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What the console shows while Nacos clients come and go. */
 @ExtendWith(SharedServer.class)
+@Tag("console")
 @Tag("long")
 class ConsoleClientsIT {
     private static final String GROUP = "DEFAULT_GROUP";

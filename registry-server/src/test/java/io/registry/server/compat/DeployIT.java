@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows {@code docs/deploy.md} with real applications, under {@code nearby} and a warm-up. The consumer is in the east.
  * Every provider is replaced while it is being called, and a newer version appears only in the west.
  */
+@Tag("routing")
 @Tag("long")
 class DeployIT {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A host with 300 services is drained in the console while real clients subscribe to all of them. Prints how long each one took. */
+@Tag("routing")
 @Tag("long")
 class DrainIT {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications on Dubbo find each other through the server, by interface and by application. */
+@Tag("clients")
 @Tag("long")
 @ParameterizedClass
 @CsvSource({"3.3.5, 2.5.1", "3.2.16, 2.2.4"})

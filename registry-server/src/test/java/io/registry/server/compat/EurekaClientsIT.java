@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Unchanged clients of Eureka find the applications of Nacos's clients, and are found by them. */
 @ExtendWith(SharedServer.class)
+@Tag("clients")
 class EurekaClientsIT {
 
     private static final Duration SOON = Duration.ofSeconds(45);

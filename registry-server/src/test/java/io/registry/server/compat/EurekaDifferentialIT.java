@@ -26,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  * differences that {@code docs/reference/protocols.md} lists.
  */
 @ExtendWith(SharedServer.class)
+@Tag("clients")
 @Tag("long")
 class EurekaDifferentialIT {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The one heartbeat thread of a 1.x client waits at a member that is frozen. */
+@Tag("faults")
 @Tag("long")
 class FrozenMemberIT {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A 1.x client sends heartbeats to three members, one of which is cut off from the others for 40 s. */
+@Tag("faults")
 @Tag("long")
 class HealedPartitionIT {
 

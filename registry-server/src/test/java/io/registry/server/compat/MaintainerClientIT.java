@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** nacos-maintainer-client manages a server. It parses ids as numbers, and each start of the server draws other ones. */
+@Tag("clients")
 @Tag("long")
 class MaintainerClientIT {
     private static final int STARTS = 5;

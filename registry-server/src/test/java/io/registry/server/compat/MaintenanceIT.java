@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Released Nacos clients manage services and take instances offline, on a default server and without a login. */
+@Tag("restarts")
 @Tag("long")
 @ExtendWith(SharedServer.class)
 class MaintenanceIT {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtests.mirror.minutes} sets the length of the long run, and {@code -Dtests.fault.seed} its seed.
  */
+@Tag("migration")
 @Tag("long")
 @SuppressWarnings("NullAway.Init")
 class MirrorFaultIT {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
  * Every client version against one server. The newest, the oldest with a connection, and 1.4 run each time, the others
  * in the long suite.
  */
+@Tag("clients")
 class NacosClientsIT {
 
     @SuppressWarnings("NullAway.Init")

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client for Node ({@code nacos} of npm), which beats and polls over HTTP and takes pushes over UDP. */
+@Tag("clients")
 class NodeClientIT {
 
     private static final String VERSION = "2.6.3";

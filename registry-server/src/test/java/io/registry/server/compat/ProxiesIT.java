@@ -38,6 +38,7 @@ import tools.jackson.databind.JsonNode;
  * The console, nacos-client and the commands behind nginx and HAProxy, with the configurations of {@code docs/proxies.md} and with
  * the plain ones that people have. The browser uses a host name, because it sends more headers to a loopback address.
  */
+@Tag("routing")
 class ProxiesIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

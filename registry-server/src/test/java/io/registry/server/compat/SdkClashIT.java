@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK works beside whatever versions of common libraries an application has, even where theirs come first. */
+@Tag("sdk")
 @Tag("long")
 class SdkClashIT {
 

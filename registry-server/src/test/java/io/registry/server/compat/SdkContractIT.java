@@ -6,11 +6,13 @@ import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The suite that the released clients pass, through this project's SDK: against our server, and against another server
  * of the protocol where the property {@value #OTHER_PORT} names its HTTP port on 127.0.0.1.
  */
+@Tag("sdk")
 class SdkContractIT {
 
     private static final String OTHER_PORT = "registry.other-server.port";

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>{@code -Dtests.token.minutes} sets the length of the long run.
  */
+@Tag("access")
 class SecuredClientsIT {
 
     private static final String GROUP = "shop";

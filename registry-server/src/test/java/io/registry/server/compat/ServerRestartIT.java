@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** A server that is started again, under unmodified clients; which of them when, as in {@link NacosClientsIT}. */
+@Tag("restarts")
 class ServerRestartIT {
 
     private static final Set<ClientVersion> ALWAYS =

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Applications on Spring Cloud Alibaba find each other through the server. */
+@Tag("clients")
 @Tag("long")
 @ParameterizedClass
 @CsvSource({"4.0.0, 2025.1.0, 2025.1.0.0", "3.2.9, 2023.0.3, 2023.0.3.3"})

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Unchanged clients follow traffic rules. */
+@Tag("routing")
 @Tag("long")
 class TrafficIT {
 

@@ -40,6 +40,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>{@code -Dtests.sites.cut-seconds} sets how long the link is cut.
  */
+@Tag("faults")
 @Tag("long")
 @SuppressWarnings("NullAway.Init")
 class TwoSitesIT {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Applications can live on their caches for long, so each phase ends with changes that only the registry can bring them.
  */
+@Tag("migration")
 @Tag("long")
 @Tag("alone")
 class WholeDayIT {

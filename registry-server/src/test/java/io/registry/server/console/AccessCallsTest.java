@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** API tokens, named administrators, and what an operator of one namespace sees. */
+@Tag("console")
 @Tag("node")
 class AccessCallsTest {
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An administrator sets up an operator in Chromium, who then looks around. */
+@Tag("console")
 @Tag("long")
 class AccessScreensIT extends BrowserSuite {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signs in through Chromium at a server process. The provider has another address, so it is another site. */
+@Tag("console")
 @Tag("long")
 class CompanyLoginIT extends BrowserSuite {
 

@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** The calls behind the console, on a cluster that requires logins. Changes go to one member and reads to another. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("console")
 @Tag("slow")
 class ConsoleCallsTest implements NamingCallsContract {
     private TestCluster cluster;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frame of the console and the screens about the whole cluster in Chromium, on a cluster in report mode. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("console")
 class ConsoleIT extends BrowserSuite {
     private static final String ENTRY = "groupName=DEFAULT_GROUP&dataId=orders.yaml";
     private static final String TEXT = "pool:\r\n  size: 20\r\n  timeout: 2s\r\ncurrency: EUR\r\n";

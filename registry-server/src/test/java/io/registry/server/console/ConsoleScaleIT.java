@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console with 100,000 services, 200 streams and a reader that sleeps. Prints the figures of the manual. */
+@Tag("console")
 @Tag("long")
 class ConsoleScaleIT {
     private static final int HOSTS = 100;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** The editor and the versions of entries in Chromium, for a user with rights on one namespace. */
+@Tag("console")
 @Tag("long")
 class EditorIT extends BrowserSuite {
     private static final String USER = "alice";

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The screens about many configuration entries and about namespaces. */
+@Tag("console")
 @Tag("long")
 class EntriesIT extends BrowserSuite {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

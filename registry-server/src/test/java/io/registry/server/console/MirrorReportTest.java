@@ -29,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The mirror's report, beside a second server and beside Nacos. Tests of the shared pair keep apart by namespace. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("migration")
 @Tag("slow")
 class MirrorReportTest {
 

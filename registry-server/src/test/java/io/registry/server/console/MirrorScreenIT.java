@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The screen of the mirror in Chromium, beside a second server. */
+@Tag("console")
 @Tag("long")
 class MirrorScreenIT extends BrowserSuite {
 

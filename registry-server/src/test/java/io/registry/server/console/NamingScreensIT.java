@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Services, their instances and who calls whom, in Chromium. */
+@Tag("console")
 class NamingScreensIT extends BrowserSuite {
 
     private AdminApi api;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the recipes of {@code docs/dns.md} with the real programs, which listen and ask on loopback only. */
+@Tag("routing")
 @Tag("long")
 class DnsRecipesIT {
 

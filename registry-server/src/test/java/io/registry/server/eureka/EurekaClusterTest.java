@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any member takes any call, whichever member is responsible for the instance. */
+@Tag("replication")
 @Tag("long")
 class EurekaClusterTest {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Three real processes under faults and clients. {@code -Dtests.fault.seed} and {@code -Dtests.fault.minutes} choose
  * what the long run does.
  */
+@Tag("faults")
 class FaultIT {
 
     private static final String LEASE = "--registry.distro.owner-lease=10s";

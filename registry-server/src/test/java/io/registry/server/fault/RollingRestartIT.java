@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * All nodes are restarted in order, one after another, under 10,000 instances of 200 connections, 500 subscribers, and others
  * that come and go. Every list that a subscriber gets has at least all instances that have been alive all along.
  */
+@Tag("restarts")
 @Tag("long")
 @Tag("alone")
 class RollingRestartIT {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dtests.upgrade.from} names the commit of the release, which is built into {@code target/foreign}.
  */
+@Tag("restarts")
 @Tag("long")
 class RollingUpgradeIT {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What a real API server says to the chart under Pod Security {@code restricted}. No pod runs. */
+@Tag("delivery")
 @Tag("long")
 class ChartInstallIT {
 

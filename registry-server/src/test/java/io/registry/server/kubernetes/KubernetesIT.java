@@ -29,6 +29,7 @@ import tools.jackson.databind.JsonNode;
  * Takes a release of the chart through its life, with TLS and login, on a real control plane and with processes from
  * the image. No subscriber may ever miss a living instance, and no member an acknowledged write.
  */
+@Tag("delivery")
 @Tag("long")
 @Tag("alone")
 class KubernetesIT {

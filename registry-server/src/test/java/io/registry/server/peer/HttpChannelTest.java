@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams over HTTP: what becomes of them where connections come and go. */
+@Tag("replication")
 class HttpChannelTest extends PeerChannelContract {
 
     HttpChannelTest() {

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Non-members on the replication path: what they receive, and that members notice nothing. */
+@Tag("replication")
 class HttpStrangersTest {
 
     private static final String ANY = "0123456789abcdef0123456789abcdef";

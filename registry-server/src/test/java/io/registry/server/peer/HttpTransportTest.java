@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The HTTP port carries messages as replication wants it. */
+@Tag("replication")
 class HttpTransportTest extends DistroTransportContract {
 
     private final PeerFixture fixture = new PeerFixture(PeerFixture.Over.HTTP);

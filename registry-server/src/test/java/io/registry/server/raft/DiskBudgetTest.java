@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Raft log's files stay bounded in bytes, and a disk without room heals. */
+@Tag("storage")
 @Tag("slow")
 class DiskBudgetTest {
 

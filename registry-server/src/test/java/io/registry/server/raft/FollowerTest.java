@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is slow, hangs, or misses what the leader has purged. */
+@Tag("storage")
 @Tag("slow")
 class FollowerTest {
 

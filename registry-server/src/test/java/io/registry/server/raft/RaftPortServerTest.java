@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("storage")
 class RaftPortServerTest {
 
     private static final PeerSecret SECRET = new PeerSecret("test", "a secret of the tests");

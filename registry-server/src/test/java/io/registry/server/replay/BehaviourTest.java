@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The checks of behaviour in time that concern one node. The display names start with the numbers of the checklist. */
+@Tag("protocols")
 @Tag("slow")
 class BehaviourTest {
 

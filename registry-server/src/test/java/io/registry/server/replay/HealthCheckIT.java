@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Active checks against real ports of this machine. The display names start with the numbers of the checklist. */
+@Tag("routing")
 class HealthCheckIT {
 
     /** The checklist allows 15 s, on a machine with nothing else to do. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Graceful departure: no consumer calls a provider that has left, with providers and consumers on different members.
  */
+@Tag("restarts")
 @Tag("long")
 class ClusterDepartureIT {
 

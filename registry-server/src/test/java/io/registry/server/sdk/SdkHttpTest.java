@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Everything over HTTP alone: beats, polling, and a server that forgets. */
 @ExtendWith(SharedServer.class)
+@Tag("sdk")
 @Tag("node")
 class SdkHttpTest {
 

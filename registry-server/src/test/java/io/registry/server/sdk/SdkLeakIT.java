@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** How much of a process the SDK takes, and that it gives all of it back. */
+@Tag("sdk")
 @Tag("long")
 class SdkLeakIT {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client restores registrations and subscriptions by itself after every outage. */
+@Tag("sdk")
 class SdkOutageIT {
 
     private static final int SERVICES = 1_000;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code bin/three-nodes}, whose class path has none of the libraries that the tests have. */
+@Tag("replication")
 @Tag("long")
 class ThreeNodesIT {
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * What applications notice of a registry that comes and goes: nothing. {@code -Dtests.estate.seed} and {@code
  * -Dtests.estate.minutes} choose what the long run does.
  */
+@Tag("spring")
 class EstateIT {
 
     private final int minutes = Integer.getInteger("tests.estate.minutes", 60);

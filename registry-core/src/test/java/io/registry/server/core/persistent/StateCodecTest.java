@@ -21,6 +21,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("storage")
 class StateCodecTest {
 
     private static final int COMMANDS = 5_000;

@@ -22,11 +22,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Logging in, and the users, roles, permissions and keys of a node: what was recorded, and where ours differs. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("access")
 class AccountsIT {
 
     private static final String PASSWORD = "admin-pass-1";

@@ -11,9 +11,11 @@ import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The configuration where everybody has to log in. */
+@Tag("access")
 class ConfigAccessIT {
     @Test
     void permissionCoversItsGroupOnlyAndUntilItIsRevoked() {

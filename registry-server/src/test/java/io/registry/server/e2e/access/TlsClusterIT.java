@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that speak TLS to each other, over the cluster port and the Raft port. */
+@Tag("access")
 @Tag("long")
 class TlsClusterIT {
 

@@ -7,12 +7,14 @@ import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Aliases of admin routes, and log levels, which the recordings do not cover. */
+@Tag("protocols")
 class AliasesAndLogLevelsIT {
 
     private static final String DONE = "{\"code\":0,\"message\":\"success\",\"data\":\"ok\"}";

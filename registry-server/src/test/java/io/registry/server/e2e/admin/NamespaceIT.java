@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Validation and durability of namespaces, which the recordings do not cover. */
+@Tag("protocols")
 class NamespaceIT {
 
     private static final String V1 = "/v1/console/namespaces";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections that go from one member to another, with clients that know all members. */
+@Tag("restarts")
 @Tag("long")
 class ConnectionMigrationIT {
 

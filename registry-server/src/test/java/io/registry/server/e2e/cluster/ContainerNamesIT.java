@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members, the Java client and the commands use names with underscores. Only a new JVM takes a hosts file. */
+@Tag("delivery")
 @Tag("long")
 class ContainerNamesIT {
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three real servers that replicate ephemeral instances. Each test leaves all of them running. */
+@Tag("replication")
 class DistroReplicationIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three real servers that speak with one another over their HTTP ports. Each test leaves all of them running. */
+@Tag("replication")
 class HttpReplicationIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
 /** The manual's procedure, step by step, with the jar's command. */
+@Tag("storage")
 class LostMajorityIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members find each other under the addresses that containers and IPv6 give them. */
+@Tag("replication")
 @Tag("slow")
 class MemberAddressesTest {
 

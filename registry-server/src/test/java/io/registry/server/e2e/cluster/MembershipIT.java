@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A cluster of real servers whose members come, go and move. */
+@Tag("replication")
 @Tag("long")
 class MembershipIT {
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One call and one command say what is wrong in a cluster, whichever member is asked. */
+@Tag("replication")
 class ProblemsIT {
 
     private static final String PROBLEMS = "/v3/admin/core/state/problems";

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Three real servers with one Raft log. Each test leaves all of them running. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("storage")
 class RaftClusterIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

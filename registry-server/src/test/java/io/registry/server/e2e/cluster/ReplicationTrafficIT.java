@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What three real servers send each other: nothing for what does not change, and little for what does. */
+@Tag("replication")
 @Tag("long")
 class ReplicationTrafficIT {
 

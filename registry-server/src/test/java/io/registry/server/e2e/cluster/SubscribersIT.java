@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The subscriber list of a service across a real cluster. */
+@Tag("replication")
 class SubscribersIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

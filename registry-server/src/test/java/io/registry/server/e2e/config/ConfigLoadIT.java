@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The configuration at its intended sizes. Asserts the results, and prints the figures of the manual. */
+@Tag("limits")
 @Tag("long")
 class ConfigLoadIT {
     private static final int ENTRIES = 20_000;

@@ -23,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Runs the manual's recipe for SQL dumps with a MariaDB of its own, which opens no port. */
 @ExtendWith(SharedServer.class)
+@Tag("migration")
 @Tag("long")
 class DatabaseDumpIT {
 

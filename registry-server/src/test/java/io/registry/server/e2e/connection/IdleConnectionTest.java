@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Probing of idle connections: with short timeouts, and once with the defaults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("slow")
 class IdleConnectionTest {
 

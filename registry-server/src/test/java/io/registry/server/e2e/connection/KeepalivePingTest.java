@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HTTP/2 pings on an otherwise idle connection. */
+@Tag("protocols")
 @Tag("slow")
 class KeepalivePingTest {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Client connections while the server starts or stops. */
+@Tag("restarts")
 class ServerStartStopIT {
 
     private static final String RESET = "ConnectResetRequest";

@@ -27,10 +27,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /** Exceeds bounds of {@code docs/reference/limits.md} again and again, on a server with a small heap. */
+@Tag("limits")
 class BoundsIT {
 
     private static final int HEAP_MEGABYTES = 300;

@@ -9,9 +9,11 @@ import io.registry.server.testkit.TestServer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server whose clients register more than its heap can hold, within all other bounds. */
+@Tag("limits")
 class FullHeapIT {
 
     /** The status of a JVM that ends for want of memory. */

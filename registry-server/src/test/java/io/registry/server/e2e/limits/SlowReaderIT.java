@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Subscribers that do not read their streams. */
+@Tag("limits")
 class SlowReaderIT {
 
     /** One megabyte for each push: all pushes together are more than the server's heap of 512 MB. */

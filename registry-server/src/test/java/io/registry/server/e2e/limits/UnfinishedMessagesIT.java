@@ -24,12 +24,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Messages that are begun and not completed take no more memory than is set, of one connection and of all, and the others
  * are served meanwhile. The server has less memory than the messages of each test would take together.
  */
+@Tag("limits")
 class UnfinishedMessagesIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>What each client does follows from the seed; how they meet does not. {@code -Dtests.test.seed=N} runs that
  * seed alone.
  */
+@Tag("protocols")
 @Tag("slow")
 class ConcurrentClientsTest {
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fuzzy watches of services over gRPC. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("node")
 class GrpcFuzzyWatchTest {
 

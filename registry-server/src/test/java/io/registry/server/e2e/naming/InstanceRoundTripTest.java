@@ -39,6 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code -Dtests.texts.seed=} runs from that seed, {@code -Dtests.texts.seeds=} sets how many the long form takes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("protocols")
 @Tag("slow")
 class InstanceRoundTripTest {
 

@@ -9,11 +9,13 @@ import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scope, expiry and durability of operators' overrides. */
+@Tag("protocols")
 class OverrideIT {
 
     private static final String PATH = "/v3/admin/ns/override";

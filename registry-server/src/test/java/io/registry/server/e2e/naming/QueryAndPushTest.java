@@ -24,6 +24,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Queries, service lists, subscriptions and pushes over gRPC. */
 @ExtendWith(SharedServer.class)
+@Tag("protocols")
 @Tag("node")
 class QueryAndPushTest {
 

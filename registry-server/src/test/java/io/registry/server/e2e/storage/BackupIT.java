@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of real servers, made and restored with the jar's own commands. */
+@Tag("storage")
 class BackupIT {
 
     private static final int SERVICES = 50;

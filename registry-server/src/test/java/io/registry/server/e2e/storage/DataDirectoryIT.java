@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a server does when its data directory is damaged, copied, in use or full. */
+@Tag("storage")
 class DataDirectoryIT {
 
     private static final String SERVICE = "kept";

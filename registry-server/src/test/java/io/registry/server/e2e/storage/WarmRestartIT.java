@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that is killed and started again shows its consumers no empty list. */
+@Tag("restarts")
 class WarmRestartIT {
 
     private static final String SERVICE = "svc";

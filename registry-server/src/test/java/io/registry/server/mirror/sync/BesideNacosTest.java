@@ -27,6 +27,7 @@ import tools.jackson.databind.node.ObjectNode;
  * does not happen is shown by a later change, which arrives without it.
  */
 @SuppressWarnings("NullAway.Init")
+@Tag("migration")
 @Tag("slow")
 class BesideNacosTest {
 

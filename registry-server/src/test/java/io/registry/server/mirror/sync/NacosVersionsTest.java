@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A mirror from its start to its end, beside each version of {@link Nacos}, with short times to hold and to settle. */
+@Tag("migration")
 @Tag("long")
 class NacosVersionsTest {
 

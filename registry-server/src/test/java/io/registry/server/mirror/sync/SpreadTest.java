@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members mirror three nodes of {@link Nacos}, of which only one can be reached at first. */
+@Tag("migration")
 @Tag("long")
 class SpreadTest {
 

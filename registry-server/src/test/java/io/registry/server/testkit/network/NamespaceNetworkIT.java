@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two hosts on a network that is broken and healed, and are asked for an echo meanwhile. */
+@Tag("faults")
 class NamespaceNetworkIT {
 
     private static final int WAIT_MILLIS = 500;
