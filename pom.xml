@@ -69,6 +69,8 @@
     <sources.phase>install</sources.phase>
 
     <spring-boot.version>4.1.3</spring-boot.version>
+    <!-- Tomcat has patch releases more often than Spring Boot. Never let it fall behind the one that Boot names. -->
+    <tomcat.version>11.0.29</tomcat.version>
     <spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
     <spring-cloud-openfeign.version>5.0.4</spring-cloud-openfeign.version>
@@ -84,6 +86,17 @@
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
+    <mock-oauth2-server.version>3.0.3</mock-oauth2-server.version>
+    <playwright.version>1.64.0</playwright.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
+    <openapi-parser.version>2025.5</openapi-parser.version>
+    <!-- The client whose API the driver of the compatibility tests is compiled against. -->
+    <nacos-client.version>3.2.1-2026.03.30</nacos-client.version>
+    <ace.version>1.41.0</ace.version>
+    <jsdiff.version>5.1.0</jsdiff.version>
+    <lit-html.version>3.3.2</lit-html.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -199,6 +212,21 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.tomcat.embed</groupId>
+        <artifactId>tomcat-embed-core</artifactId>
+        <version>${tomcat.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.tomcat.embed</groupId>
+        <artifactId>tomcat-embed-el</artifactId>
+        <version>${tomcat.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.tomcat.embed</groupId>
+        <artifactId>tomcat-embed-websocket</artifactId>
+        <version>${tomcat.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

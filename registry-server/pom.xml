@@ -18,12 +18,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most servers of the tests live for seconds, of which the second compiler of the JVM would take half. -->
     <server.jvm-options>-XX:TieredStopAtLevel=1</server.jvm-options>
-    <!-- The client whose API the driver of the compatibility tests is compiled against. -->
-    <nacos-client.version>3.2.1-2026.03.30</nacos-client.version>
-    <ace.version>1.41.0</ace.version>
-    <jsdiff.version>5.1.0</jsdiff.version>
-    <lit-html.version>3.3.2</lit-html.version>
-    <uplot.version>1.6.30</uplot.version>
   </properties>
 
   <dependencies>
@@ -105,7 +99,7 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
-      <version>11.39</version>
+      <version>${oauth2-oidc-sdk.version}</version>
     </dependency>
     <dependency>
       <!-- For its in-memory directory. The server uses the JDK's LDAP client. -->
@@ -116,7 +110,7 @@
     <dependency>
       <groupId>no.nav.security</groupId>
       <artifactId>mock-oauth2-server</artifactId>
-      <version>3.0.3</version>
+      <version>${mock-oauth2-server.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -145,7 +139,7 @@
       <!-- Drives the machine's Chromium, with the machine's Node instead of a bundled one. -->
       <groupId>com.microsoft.playwright</groupId>
       <artifactId>playwright</artifactId>
-      <version>1.64.0</version>
+      <version>${playwright.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -158,7 +152,7 @@
       <!-- Validates openapi.json, and responses against it. -->
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
-      <version>3.0.9</version>
+      <version>${json-schema-validator.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -171,7 +165,7 @@
       <!-- Only for its copy of the official schemas of OpenAPI. -->
       <groupId>io.openapiprocessor</groupId>
       <artifactId>openapi-parser</artifactId>
-      <version>2025.5</version>
+      <version>${openapi-parser.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
