@@ -3,8 +3,8 @@ package io.registry.server.auth;
 /**
  * Which callers must log in. Administration always requires a login.
  *
- * @param clients for registration and discovery
- * @param operators for inspecting and changing services and instances
+ * @param clients for the calls that client libraries need
+ * @param operators for inspecting and changing services, instances and configuration
  * @param metrics for reading metrics
  */
 public record AccessConfig(Login clients, Login operators, Login metrics) {

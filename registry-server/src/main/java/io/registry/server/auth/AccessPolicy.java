@@ -253,13 +253,8 @@ public final class AccessPolicy {
 
     /** Returns what a list may show to a caller, in a form that other members can apply. */
     public List<Grant> readable(Principal caller) {
-        Grant withoutLogin = new Grant(
-                Resource.ALL,
-                Resource.ALL,
-                Resource.ALL,
-                config.operators() != AccessConfig.Login.REQUIRED,
-                !clientsMustLogIn(),
-                List.of("discover"));
+        boolean open = config.operators() != AccessConfig.Login.REQUIRED;
+        Grant withoutLogin = new Grant(Resource.ALL, Resource.ALL, Resource.ALL, open, open, List.of("discover"));
         return Stream.concat(
                         Stream.of(withoutLogin),
                         rights(caller).readOnly().permissions().stream().map(PermissionPattern::parts))
@@ -311,10 +306,10 @@ public final class AccessPolicy {
 
     /** Returns whether a list may show all configuration entries of a namespace to a caller. */
     public boolean mayListEntries(Principal caller, String namespace) {
-        return mayRead(caller, new Resource(namespace, Resource.ALL, Resource.ALL, true));
+        return mayInspect(caller, new Resource(namespace, Resource.ALL, Resource.ALL, true));
     }
 
-    /** Returns whether a list may show what a client could read with the caller's permissions. */
+    /** Returns whether the list of a client call may show a resource to a caller. */
     public boolean mayRead(Principal caller, Resource resource) {
         return !clientsMustLogIn() || allows(caller, Rule.DISCOVER, resource);
     }

@@ -44,16 +44,16 @@ public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
     /** A client queries or subscribes. */
     public static final Rule DISCOVER = new Rule(Need.CLIENT, Verb.DISCOVER);
 
-    /** A client or operator changes configuration entries. */
+    /** A client publishes or removes a configuration entry. */
     public static final Rule CONFIGURE = new Rule(Need.CLIENT, Verb.OPERATE);
 
-    /** A client call whose handler authorizes each requested item. */
-    public static final Rule ANY_CLIENT = new Rule(Need.CLIENT, null);
+    /** A call whose handler authorizes each requested item. */
+    public static final Rule PER_ITEM = new Rule(Need.OPERATOR, null);
 
     /** An operator reads state, including state hidden from clients. */
     public static final Rule INSPECT = new Rule(Need.OPERATOR, Verb.DISCOVER);
 
-    /** An operator changes services or instances. */
+    /** An operator changes services, instances or configuration. */
     public static final Rule OPERATE = new Rule(Need.OPERATOR, Verb.OPERATE);
 
     /** An operator configures health checks. */
@@ -78,4 +78,17 @@ public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
     public static final Rule CHANGE_ACCOUNTS = new Rule(Need.ADMINISTRATOR, null, true);
 
     public static final Rule METRICS = new Rule(Need.METRICS, null);
+
+    /** Returns the rule that asks a client for the permission that this one asks of an operator. */
+    public Rule forClients() {
+        if (need != Need.OPERATOR) {
+            throw new IllegalStateException("rule of a client call: " + this + " (expected: that of an operator)");
+        }
+        return new Rule(Need.CLIENT, verb);
+    }
+
+    /** Returns whether this is {@link #PER_ITEM}, for operators or for clients. */
+    public boolean isPerItem() {
+        return verb == null && (need == Need.OPERATOR || need == Need.CLIENT);
+    }
 }

@@ -346,7 +346,7 @@ final class BrowseRoutes {
     private List<EntryName> entries(SearchTerms search, Principal caller) {
         return store.state().configuration().keySet().stream()
                 .filter(key -> search.match(key.dataId()))
-                .filter(key -> policy.mayRead(caller, Resource.of(key)))
+                .filter(key -> policy.mayInspect(caller, Resource.of(key)))
                 .sorted(Comparator.comparingInt(key -> key.dataId().length()))
                 .limit(HITS_MAX)
                 .map(key -> new EntryName(key.namespace(), key.group(), key.dataId()))

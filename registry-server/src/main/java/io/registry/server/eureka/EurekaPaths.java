@@ -36,9 +36,9 @@ final class EurekaPaths {
 
     /** Adds a group of routes under each prefix. Its operations must also declare the parameters that it is given. */
     void add(BiConsumer<RouteGroup, Input[]> group) {
-        group.accept(routes.under(List.of(PREFIX, PREFIX + "/v2"), Access.ANY_CLIENT), new Input[0]);
+        group.accept(routes.under(List.of(PREFIX, PREFIX + "/v2"), Access.PER_ITEM), new Input[0]);
         group.accept(
-                routes.under(SCOPED + "{namespaceId}/{groupName}", Access.ANY_CLIENT), new Input[] {NAMESPACE, GROUP});
+                routes.under(SCOPED + "{namespaceId}/{groupName}", Access.PER_ITEM), new Input[] {NAMESPACE, GROUP});
     }
 
     static Scope scope(HttpCall call) {

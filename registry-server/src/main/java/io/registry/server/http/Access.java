@@ -1,22 +1,26 @@
 package io.registry.server.http;
 
 import io.registry.server.auth.Rule;
+import io.registry.server.auth.Verb;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The access requirement of a route, and how it is audited. The constants and factories mirror {@link Rule}.
+ * None of them is for clients: only {@link ClientCalls} makes a route a client call.
  *
  * @param subject finds the resource that a call accesses
- * @param ruleOfCall chooses the rule for one call: {@code rule}, unless the call is exempt from it
+ * @param exception gives the rule of a call that is exempt from {@code rule}, and null for any other
  */
-public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOfCall, Audit audit) {
+public record Access(Rule rule, Subject subject, Function<HttpCall, @Nullable Rule> exception, Audit audit) {
 
     public static final Access OPEN = of(Rule.OPEN, Subject.ALL);
 
     public static final Access ANY_USER = of(Rule.ANY_USER, Subject.ALL);
 
-    public static final Access ANY_CLIENT = of(Rule.ANY_CLIENT, Subject.ALL);
+    public static final Access PER_ITEM = of(Rule.PER_ITEM, Subject.ALL).audited(Audit.NONE);
 
     public static final Access MANAGE_NAMESPACES = of(Rule.MANAGE_NAMESPACES, Subject.ALL);
 
@@ -36,15 +40,12 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
             .orElse(false);
 
     public static Access register(Subject subject) {
-        return of(Rule.REGISTER, subject);
+        return of(new Rule(Rule.Need.OPERATOR, Verb.REGISTER, false), subject);
     }
 
-    public static Access discover(Subject subject) {
-        return of(Rule.DISCOVER, subject);
-    }
-
+    /** Like {@link #operate}, for a handler that audits each entry that it changes. */
     public static Access configure(Subject subject) {
-        return of(Rule.CONFIGURE, subject);
+        return operate(subject).audited(Audit.NONE);
     }
 
     public static Access inspect(Subject subject) {
@@ -60,7 +61,7 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
     }
 
     private static Access of(Rule rule, Subject subject) {
-        return new Access(rule, subject, call -> rule, Audit.BY_METHOD);
+        return new Access(rule, subject, call -> null, Audit.BY_METHOD);
     }
 
     /** Returns a copy that exempts the given calls. */
@@ -70,7 +71,7 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
 
     /** Returns a copy that applies another rule to the given calls. */
     public Access except(Predicate<HttpCall> calls, Rule other) {
-        return new Access(rule, subject, call -> calls.test(call) ? other : rule(call), audit);
+        return new Access(rule, subject, call -> calls.test(call) ? other : exception.apply(call), audit);
     }
 
     /** Returns a copy that admits any user who sends {@link #VISIBLE}. The handler must filter its response. */
@@ -79,10 +80,15 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, Rule> ruleOf
     }
 
     public Access audited(Audit how) {
-        return new Access(rule, subject, ruleOfCall, how);
+        return new Access(rule, subject, exception, how);
+    }
+
+    /** Returns a copy for a client call. Its exceptions keep their rules. */
+    Access forClients() {
+        return new Access(rule.forClients(), subject, exception, audit);
     }
 
     Rule rule(HttpCall call) {
-        return ruleOfCall.apply(call);
+        return Objects.requireNonNullElse(exception.apply(call), rule);
     }
 }

@@ -8,6 +8,8 @@ public enum Audit {
     ALWAYS,
     /** The handler records its successful changes itself, because the parameters do not describe them. */
     BY_HANDLER,
+    /** The call changes nothing, or its handler records every outcome. */
+    NONE,
     /** Like {@link #BY_METHOD}; the removal of the instance is also attributed to the operator. */
     DEREGISTRATION,
     /** The handler checks a password, and a failure is recorded as a denied call. */

@@ -119,7 +119,11 @@ public final class AuditFilter implements CallListener {
     private static boolean isOperatorAction(Access access, HttpCall call) {
         Rule.Need need = access.rule().need();
         boolean counts = CHANGES.contains(call.method()) || access.audit() == Audit.ALWAYS;
-        return counts && need != Rule.Need.NOTHING && need != Rule.Need.CLIENT && need != Rule.Need.METRICS;
+        return counts
+                && access.audit() != Audit.NONE
+                && need != Rule.Need.NOTHING
+                && need != Rule.Need.CLIENT
+                && need != Rule.Need.METRICS;
     }
 
     private static RegistryEvent.Operated operated(Access access, HttpCall call, String detail) {

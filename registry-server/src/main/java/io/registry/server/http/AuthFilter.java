@@ -39,7 +39,7 @@ public record AuthFilter(Guard guard, CallListener listener, CrossSiteCheck cros
     public void deniedByHandler(Access access, HttpCall call, String why) {
         Rule rule = access.rule(call);
         // Under this rule the handler asks the policy about each item, which has recorded the denials.
-        if (!rule.equals(Rule.ANY_CLIENT)) {
+        if (!rule.isPerItem()) {
             guard.deny(rule, call, why);
         }
     }

@@ -89,7 +89,7 @@ public final class Routes {
         Route route = new Route(
                 method,
                 path,
-                Objects.requireNonNull(access),
+                ClientCalls.contains(method, path) ? access.forClients() : Objects.requireNonNull(access),
                 mount,
                 dialect == null ? mount.dialect() : dialect,
                 operation,

@@ -9,6 +9,8 @@
  * all services or clients in {@code routes.limited}. To let change streams follow a GET, give it a {@code Watch} and
  * add its path to {@code OpenApiTest}.
  *
+ * <p>A route is an operator's unless {@code ClientCalls} lists it.
+ *
  * <p>A parameter is a {@code Param} constant that the {@code Operation} declares; tests fail if a handler reads any
  * other. {@code Params.either} reads one with two names, and {@code Params.refuse} rejects those that a call would
  * ignore.

@@ -166,7 +166,7 @@ public final class RemoteServer {
         return isAnonymous() ? as(Credentials.NONE) : this;
     }
 
-    public boolean isAnonymous() {
+    private boolean isAnonymous() {
         return credentials.authorization().isEmpty();
     }
 

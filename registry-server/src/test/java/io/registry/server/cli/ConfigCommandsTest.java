@@ -330,18 +330,14 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void anAnonymousCallerStillWritesWhereOnlyOperatorsLogIn() {
+    void commandsNeedALoginWhereOnlyOperatorsLogIn() {
         try (TestServer server = TestServer.start("--registry.access.clients=open")) {
             Shell anonymous = Shell.at(server.address());
+            Shell operator = anonymous.with(ServerOptions.ADMIN_PASSWORD, Administrator.PASSWORD);
 
-            assertThat(anonymous.run("config put G/a --text=x").is(0).err())
-                    .startsWith("cannot tell whether " + anonymous.namespace() + " is the id");
-            assertThat(anonymous.run("config put G/b --text=x").is(0).err()).isEmpty();
-            assertThat(anonymous
-                            .run("config gray start G/a canary --percent=5 --text=y")
-                            .is(0)
-                            .err())
-                    .startsWith("cannot tell how many listeners get it");
+            assertThat(operator.run("config put G/a --text=x").is(0).err()).isEmpty();
+            assertThat(anonymous.run("config put G/a --text=y").is(2).err()).contains("PASSWORD");
+            assertThat(operator.ok("config get G/a")).isEqualTo("x");
         }
     }
 

@@ -24,7 +24,7 @@ class ConfigClientsIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final String TEXT = "名=ü 😀\r\nend";
 
-    private final TestServer server = TestServer.start();
+    private final TestServer server = TestServer.start("--registry.access.clients=open");
 
     @AfterEach
     void close() {

@@ -39,7 +39,7 @@ class DubboIT {
 
     @BeforeAll
     static void startServer() {
-        server = TestServer.start();
+        server = TestServer.start("--registry.access.clients=open");
     }
 
     @AfterAll

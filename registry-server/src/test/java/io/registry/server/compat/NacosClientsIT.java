@@ -18,7 +18,7 @@ class NacosClientsIT {
 
     @BeforeAll
     static void startServer() {
-        server = TestServer.start();
+        server = TestServer.start("--registry.access.clients=open");
     }
 
     @AfterAll

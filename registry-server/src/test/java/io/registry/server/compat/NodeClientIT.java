@@ -44,7 +44,7 @@ class NodeClientIT {
 
     @BeforeAll
     static void start() {
-        server = TestServer.start();
+        server = TestServer.start("--registry.access.clients=open");
         provider = NacosClient.startNode(VERSION, server.address());
         consumer = NacosClient.startNode(VERSION, server.address());
     }

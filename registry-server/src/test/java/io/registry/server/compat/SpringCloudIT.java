@@ -30,7 +30,7 @@ class SpringCloudIT {
 
     @Test
     void consumerCallsProvidersByNameAndFollowsChanges() {
-        try (TestServer server = TestServer.start();
+        try (TestServer server = TestServer.start("--registry.access.clients=open");
                 DrivenProcess first = startProvider(server);
                 DrivenProcess consumer = startConsumer(server)) {
             String atFirst = first.call("where").get(0);
@@ -52,7 +52,7 @@ class SpringCloudIT {
     /** One address is enough for both; a change needs no restart. */
     @Test
     void settingsComeFromTheSameAddressAndFollowTheirChanges() {
-        try (TestServer server = TestServer.start()) {
+        try (TestServer server = TestServer.start("--registry.access.clients=open")) {
             publish(server, "greeting=hello");
             try (DrivenProcess application = startProvider(server)) {
                 assertThat(application.call("greeting")).containsExactly("hello");

@@ -43,7 +43,7 @@ class AuthFilterTest {
 
     @Test
     void everyRefusalIsCountedAndNotedOnceWhateverItIsFor() {
-        Access register = Access.register(Subject.ALL);
+        Access register = Access.register(Subject.ALL).forClients();
         assertThat(admits("POST", register, Map.of("Host", "localhost"))).isTrue();
         assertThat(policy.refused()).isZero();
 

@@ -61,11 +61,11 @@ final class PrometheusRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/prometheus", Access.discover(Subject.ALL))
+        routes.under("/prometheus", Access.inspect(Subject.ALL))
                 .get("", allOperation(routes))
-                .with(Access.discover(call -> Resource.namespace(call.variable(NAMESPACE))))
+                .with(Access.inspect(call -> Resource.namespace(call.variable(NAMESPACE))))
                 .get("/namespaceId/{namespaceId}", namespaceOperation(routes))
-                .with(Access.discover(
+                .with(Access.inspect(
                         call -> new Resource(call.variable(NAMESPACE), Resource.ALL, call.variable(SERVICE))))
                 .get("/namespaceId/{namespaceId}/service/{service}", serviceOperation(routes));
     }

@@ -99,7 +99,7 @@ final class ConfigBatches {
     /** Refuses what the clone would refuse. It also tells of the entries in the way, so they must be readable. */
     ImportPreview previewCopy(HttpCall call) {
         Map<ConfigKey, ConfigOperator.Draft> drafts = drafts(call, AdminCopy[].class, AdminCopy::asCopy);
-        authorize(policy, call, Rule.DISCOVER, drafts.keySet());
+        authorize(policy, call, Rule.INSPECT, drafts.keySet());
         return ImportPreview.of(ConfigArchive.of(drafts), configuration, call.origin());
     }
 
@@ -114,7 +114,7 @@ final class ConfigBatches {
         call.await(configuration.catchUp());
         Map<Long, ConfigKey> sources =
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
-        authorize(policy, call, Rule.DISCOVER, sources.values());
+        authorize(policy, call, Rule.INSPECT, sources.values());
         Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
         long chars = 0;
         for (Copy copy : copies) {
@@ -132,7 +132,7 @@ final class ConfigBatches {
                 throw Params.refusal("body", target + " twice", "a name of its own for each copy");
             }
         }
-        authorize(policy, call, Rule.CONFIGURE, drafts.keySet());
+        authorize(policy, call, Rule.OPERATE, drafts.keySet());
         if (chars > ConfigArchive.BYTES_MAX) {
             throw Params.refusal(
                     "body",
@@ -159,7 +159,7 @@ final class ConfigBatches {
         String message = params.get(ConfigCalls.MESSAGE);
         call.await(configuration.catchUp());
         List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
-        authorize(policy, call, Rule.CONFIGURE, keys);
+        authorize(policy, call, Rule.OPERATE, keys);
         String namespace = params.get(ConfigParams.NAMESPACE);
         boolean named = params.has(ConfigParams.TENANT) || params.has(ConfigParams.NAMESPACE_ID);
         for (ConfigKey key : keys) {

@@ -5,6 +5,7 @@ import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.http.Access;
+import io.registry.server.http.Audit;
 import io.registry.server.http.Operation;
 import io.registry.server.http.Response;
 import io.registry.server.http.ResultBody;
@@ -27,9 +28,9 @@ final class ConfigRoutes {
                     + " approval and quotas are left out)";
     private static final Response LEFT_OUT_V1 = Response.text(501, LEFT_OUT);
 
-    private static final Access READ = Access.discover(ConfigParams.ENTRY);
-    private static final Access READ_ALL = Access.discover(ConfigParams.ALL_ENTRIES);
-    private static final Access LIST = READ_ALL.except(EntryFilter::spansNamespaces, Rule.ANY_CLIENT);
+    private static final Access READ = Access.inspect(ConfigParams.ENTRY);
+    private static final Access READ_ALL = Access.inspect(ConfigParams.ALL_ENTRIES);
+    private static final Access LIST = READ_ALL.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
     private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
 
     private final EntryOperations entries;
@@ -64,6 +65,7 @@ final class ConfigRoutes {
                 .get("", entries.readV2Operation())
                 .with(WRITE)
                 .post("", publish)
+                .with(WRITE.except(ConfigCalls::stopsBeta, Rule.OPERATE))
                 .delete("", remove)
                 .with(LIST)
                 .get("/searchDetail", lists.listWithTextsOperation(routes));
@@ -78,7 +80,7 @@ final class ConfigRoutes {
                 .post("/import", archives.importOperation(routes));
         routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
         // A path of its own: an older member would ignore a parameter, and import.
-        routes.under(ADMIN, Access.discover(ConfigImport.TARGET))
+        routes.under(ADMIN, Access.inspect(ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import/preview", archives.previewOperation(routes));
         gray.addTo(routes);
         leaveOut(routes.under("/v1/cs", Access.OPEN), LEFT_OUT_V1);
@@ -97,7 +99,7 @@ final class ConfigRoutes {
                 .post("/configs", v1.postOperation(routes))
                 .with(V1ConfigOperations.DELETE_ACCESS)
                 .delete("/configs", v1.deleteOperation(routes))
-                .with(Access.ANY_CLIENT)
+                .with(Access.PER_ITEM)
                 .post("/configs/listener", polls.operation())
                 .with(Access.OPEN)
                 .get("/health", healthOperation());
@@ -112,12 +114,12 @@ final class ConfigRoutes {
         routes.under(ADMIN, READ_ALL)
                 .get("/batches", lists.batchesOperation(routes))
                 .get("/compare", lists.compareOperation(routes));
-        routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.ANY_CLIENT)
+        routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)
                 .delete("", lists.removeByIdsOperation(routes));
-        routes.under(ADMIN, Access.ANY_CLIENT)
+        routes.under(ADMIN, Access.PER_ITEM)
                 .post("/clone", lists.adminCloneOperation(routes))
                 .post("/clone/preview", lists.previewCloneOperation(routes));
-        routes.under(CONSOLE, Access.ANY_CLIENT).post("/clone", lists.consoleCloneOperation(routes));
+        routes.under(CONSOLE, Access.PER_ITEM).post("/clone", lists.consoleCloneOperation(routes));
     }
 
     private static Operation healthOperation() {

@@ -77,8 +77,12 @@ final class EntryOperations {
         return done;
     }
 
+    static boolean showsDetails(HttpCall call) {
+        return "all".equals(call.params().get(SHOW));
+    }
+
     Response readV1(HttpCall call) {
-        if ("all".equals(call.params().get(SHOW))) {
+        if (showsDetails(call)) {
             ConfigEntry entry = calls.get(call);
             return Response.jsonUtf8(
                     entry == null ? new byte[0] : encode(entry, () -> RecordJson.bytes(row(call, entry))));

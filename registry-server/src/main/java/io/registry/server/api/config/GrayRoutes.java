@@ -42,7 +42,7 @@ final class GrayRoutes {
     private static final String CAS_INSTEAD = "none; here casMd5 is that of the release";
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
-    private static final Access READ = Access.discover(ConfigParams.ENTRY);
+    private static final Access READ = Access.inspect(ConfigParams.ENTRY);
     private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
 
     private final ConfigCalls calls;
@@ -58,7 +58,7 @@ final class GrayRoutes {
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/gray", READ)
                 .get("", readOperation(), Watch.LOCAL)
-                .with(Access.discover(ConfigParams.ALL_ENTRIES))
+                .with(Access.inspect(ConfigParams.ALL_ENTRIES))
                 .get("/list", listOperation(routes), Watch.LOCAL)
                 .with(WRITE)
                 .put("", putOperation())

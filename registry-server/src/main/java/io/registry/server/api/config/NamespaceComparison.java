@@ -77,7 +77,7 @@ final class NamespaceComparison {
         Query query = call.params().get(QUERY);
         String here = ConfigNames.namespace(query.filter().namespace());
         String there = query.other();
-        ConfigBatches.authorize(policy, call, Rule.DISCOVER, List.of(new ConfigKey(there, Resource.ALL, Resource.ALL)));
+        ConfigBatches.authorize(policy, call, Rule.INSPECT, List.of(new ConfigKey(there, Resource.ALL, Resource.ALL)));
         configuration.checkComplete("more to compare");
         Map<ConfigKey, ConfigEntry> all = configuration.all();
 

@@ -85,9 +85,9 @@ final class RollbackRoutes {
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
                 .post("/rollback", rollBackOperation())
-                .with(Access.discover(ConfigParams.ALL_ENTRIES))
+                .with(Access.inspect(ConfigParams.ALL_ENTRIES))
                 .get("/deleted", deletedOperation(routes), Watch.LOCAL)
-                .with(Access.discover(REWOUND))
+                .with(Access.inspect(REWOUND))
                 .get("/rewind", previewOperation(routes))
                 .with(Access.configure(REWOUND))
                 .post("/rewind", rewindOperation(routes))

@@ -52,7 +52,7 @@ final class SyntaxRoutes {
     }
 
     void addTo(Routes routes) {
-        routes.under("/v3/admin/cs/config", Access.ANY_CLIENT).post("/syntax", checkOperation());
+        routes.under("/v3/admin/cs/config", Access.PER_ITEM).post("/syntax", checkOperation());
     }
 
     private Operation checkOperation() {

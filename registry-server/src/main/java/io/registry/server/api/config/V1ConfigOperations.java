@@ -17,6 +17,8 @@ import io.registry.server.http.V1Result;
 /**
  * {@code /v1/cs/configs}, where parameters select what a call does. Access rule and handler must agree on that, so both
  * ask the same function. Parameters that only some choices require are declared optional first.
+ *
+ * <p>Clients read, publish and remove one text. Every other choice is an operator's.
  */
 final class V1ConfigOperations {
 
@@ -35,14 +37,17 @@ final class V1ConfigOperations {
             "delType",
             "With ids, removes the entries that ids names. Any other value removes the one entry that the call names.");
 
-    static final Access GET_ACCESS = Access.discover(
+    static final Access GET_ACCESS = Access.inspect(
                     call -> (Get.of(call) == Get.ENTRY ? ConfigParams.ENTRY : ConfigParams.ALL_ENTRIES).of(call))
-            .except(call -> Get.of(call) == Get.LIST && EntryFilter.spansNamespaces(call), Rule.ANY_CLIENT);
+            .except(call -> !readsOneText(call), Rule.INSPECT)
+            .except(call -> Get.of(call) == Get.LIST && EntryFilter.spansNamespaces(call), Rule.PER_ITEM);
     static final Access POST_ACCESS = Access.configure(
                     call -> (Post.of(call) == Post.IMPORT ? ConfigImport.TARGET : ConfigParams.ENTRY).of(call))
-            .except(call -> Post.of(call) == Post.CLONE, Rule.ANY_CLIENT);
-    static final Access DELETE_ACCESS =
-            Access.configure(ConfigParams.ENTRY).except(V1ConfigOperations::removesByIds, Rule.ANY_CLIENT);
+            .except(call -> Post.of(call) != Post.PUBLISH, Rule.OPERATE)
+            .except(call -> Post.of(call) == Post.CLONE, Rule.PER_ITEM);
+    static final Access DELETE_ACCESS = Access.configure(ConfigParams.ENTRY)
+            .except(ConfigCalls::stopsBeta, Rule.OPERATE)
+            .except(V1ConfigOperations::removesByIds, Rule.PER_ITEM);
 
     private enum Get {
         ARCHIVE,
@@ -141,6 +146,10 @@ final class V1ConfigOperations {
                 .params(ConfigCalls.CONDITION, ConfigCalls.REMOVAL, ConfigCalls.MESSAGE)
                 .returnsBare(Boolean.class)
                 .returnsBare(V1Result.class, Boolean.class);
+    }
+
+    private static boolean readsOneText(HttpCall call) {
+        return Get.of(call) == Get.ENTRY && !call.params().get(BETA) && !EntryOperations.showsDetails(call);
     }
 
     private static boolean removesByIds(HttpCall call) {

@@ -50,8 +50,8 @@ final class VersionRoutes {
     private static final String PREVIOUS = "Returns the newest version of an entry.";
     private static final String ENTRIES = "Lists all entries of a namespace, without their texts.";
 
-    private static final Access READ = Access.discover(ConfigParams.ENTRY);
-    private static final Access READ_ALL = Access.discover(ConfigParams.ALL_ENTRIES);
+    private static final Access READ = Access.inspect(ConfigParams.ENTRY);
+    private static final Access READ_ALL = Access.inspect(ConfigParams.ALL_ENTRIES);
 
     /** What the API versions answer in their own ways. */
     private enum Api {

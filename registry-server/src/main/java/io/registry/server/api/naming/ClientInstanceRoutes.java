@@ -40,7 +40,7 @@ final class ClientInstanceRoutes {
         routes.under("/v3/client/ns/instance", Access.register(Subject.SERVICE))
                 .post("", registerOperation())
                 .delete("", forms.deregister())
-                .with(Access.discover(Subject.SERVICE))
+                .with(Access.inspect(Subject.SERVICE))
                 .get("/list", listOperation());
     }
 

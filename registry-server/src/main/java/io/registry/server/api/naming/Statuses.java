@@ -33,7 +33,7 @@ record Statuses(List<String> ips) {
     /** Adds the route; {@code key} reads {@link #KEY} from the parameters or the path. */
     static void addTo(RouteGroup group, String path, Function<HttpCall, String> key, Discovery discovery) {
         Function<HttpCall, ServiceKey> service = call -> service(call.params(), key.apply(call));
-        group.with(Access.discover(Subject.service(service))).get(path, operation(service, discovery));
+        group.with(Access.inspect(Subject.service(service))).get(path, operation(service, discovery));
     }
 
     private static Operation operation(Function<HttpCall, ServiceKey> service, Discovery discovery) {

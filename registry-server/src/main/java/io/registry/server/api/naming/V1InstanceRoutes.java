@@ -62,7 +62,7 @@ final class V1InstanceRoutes {
                 .with(Access.operate(Subject.SERVICE))
                 .put("", updateOperation())
                 .patch("", patchOperation())
-                .with(Access.discover(Subject.SERVICE))
+                .with(Access.inspect(Subject.SERVICE))
                 .get("", detailOperation())
                 .get("/list", listOperation());
         MetadataBatch.bare(instances).addTo(group);

@@ -71,7 +71,7 @@ final class V2InstanceRoutes {
                 .with(Access.operate(Subject.SERVICE))
                 .put("", forms.update())
                 .patch("", patchOperation())
-                .with(Access.discover(Subject.SERVICE))
+                .with(Access.inspect(Subject.SERVICE))
                 .get("", detailOperation())
                 .get("/list", listOperation());
         MetadataBatch.enveloped(instances).addTo(group);

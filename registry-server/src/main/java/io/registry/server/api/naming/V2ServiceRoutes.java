@@ -49,9 +49,9 @@ final class V2ServiceRoutes {
 
     void addTo(Routes routes) {
         forms.addWrites(routes, "/v2/ns/service")
-                .with(Access.discover(Subject.SERVICE))
+                .with(Access.inspect(Subject.SERVICE))
                 .get("", forms.detail(NacosDialect.V2))
-                .with(Access.discover(Subject.GROUP))
+                .with(Access.inspect(Subject.GROUP))
                 .get("/list", listOperation());
         routes.under(List.of("/v2/ns/health", "/v2/ns/health/instance"), Access.operate(Subject.SERVICE))
                 .put("", forms.setHealth());

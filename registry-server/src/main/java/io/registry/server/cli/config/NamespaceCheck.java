@@ -32,13 +32,10 @@ final class NamespaceCheck {
         }
     }
 
-    /** Denials are audited, so anonymous callers begin with the entries, and users with the namespaces. */
     private static List<String> idsMeant(EntryStore store, String namespace)
             throws RemoteException, InterruptedException {
         Catalog catalog = new Catalog(store.server().withoutPrompt());
-        if (namespace.equals(ServiceKey.DEFAULT_NAMESPACE)
-                || store.server().isAnonymous() && store.hasEntries(namespace)
-                || catalog.isCreated(namespace)) {
+        if (namespace.equals(ServiceKey.DEFAULT_NAMESPACE) || catalog.isCreated(namespace)) {
             return List.of();
         }
         List<String> ids = catalog.namespaces().stream()
