@@ -112,8 +112,8 @@ final class ConsoleFiles {
             gzip.put("Content-Encoding", "gzip");
             return new Loaded(
                     tag,
-                    new Response(200, type, false, headers, NOTHING, bytes, NOTHING),
-                    new Response(200, type, false, gzip, NOTHING, compressed.toByteArray(), NOTHING));
+                    new Response(200, type, headers, NOTHING, bytes, NOTHING),
+                    new Response(200, type, gzip, NOTHING, compressed.toByteArray(), NOTHING));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * An HTTP response. The body has three parts, so that responses can share a long list without copying it. The arrays
  * must not be modified.
  *
- * @param noCache whether to send headers that forbid caching
  * @param headers additional headers
  * @param shared the middle of the body, which other responses may also use
  */
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record Response(
         int status,
         @Nullable String contentType,
-        boolean noCache,
         Map<String, String> headers,
         byte[] head,
         byte[] shared,
@@ -36,12 +34,12 @@ public record Response(
     }
 
     public static Response json(int status, byte[] body) {
-        return new Response(status, JSON, false, Map.of(), body, NOTHING, NOTHING);
+        return new Response(status, JSON, Map.of(), body, NOTHING, NOTHING);
     }
 
     /** Returns a JSON answer with status 200 whose middle is shared with others. */
     public static Response json(byte[] head, byte[] shared, byte[] tail) {
-        return new Response(200, JSON, false, Map.of(), head, shared, tail);
+        return new Response(200, JSON, Map.of(), head, shared, tail);
     }
 
     /** Returns a JSON answer with status 200 that names its charset. */
@@ -51,26 +49,26 @@ public record Response(
 
     /** Returns a JSON answer that names its charset. */
     public static Response jsonUtf8(int status, byte[] body) {
-        return new Response(status, "application/json;charset=UTF-8", false, Map.of(), body, NOTHING, NOTHING);
+        return new Response(status, "application/json;charset=UTF-8", Map.of(), body, NOTHING, NOTHING);
     }
 
     public static Response text(int status, String text) {
-        return new Response(status, TEXT, false, Map.of(), bytes(text), NOTHING, NOTHING);
+        return new Response(status, TEXT, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
     /** Returns an answer with status 200 whose whole body is shared with others. */
     public static Response shared(String contentType, byte[] body) {
-        return new Response(200, contentType, false, Map.of(), NOTHING, body, NOTHING);
+        return new Response(200, contentType, Map.of(), NOTHING, body, NOTHING);
     }
 
     /** Returns a body without a content type, as Nacos's filters do. */
     public static Response bare(int status, String text) {
-        return new Response(status, null, false, Map.of(), bytes(text), NOTHING, NOTHING);
+        return new Response(status, null, Map.of(), bytes(text), NOTHING, NOTHING);
     }
 
     /** Returns the refusal of a malformed parameter: the text and an end of line, without a content type. */
     public static Response malformed(String text) {
-        return new Response(400, null, true, Map.of(), bytes(text + "\r\n"), NOTHING, NOTHING);
+        return new Response(400, null, Map.of(), bytes(text + "\r\n"), NOTHING, NOTHING);
     }
 
     /** Returns a copy whose only additional header is {@code Authorization}. */
@@ -80,12 +78,7 @@ public record Response(
 
     /** Returns a copy with the additional headers replaced. */
     public Response with(Map<String, String> others) {
-        return new Response(status, contentType, noCache, others, head, shared, tail);
-    }
-
-    /** Returns a copy that forbids caching. */
-    public Response uncached() {
-        return new Response(status, contentType, true, headers, head, shared, tail);
+        return new Response(status, contentType, others, head, shared, tail);
     }
 
     /** Returns the parts of the body; some may be empty. */

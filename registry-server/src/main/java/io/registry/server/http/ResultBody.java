@@ -90,7 +90,7 @@ public final class ResultBody {
                 .field("message", message)
                 .field("data", detail)
                 .endObject();
-        return new Response(status, "application/json", false, Map.of(), body.toBytes(), NOTHING, NOTHING);
+        return new Response(status, "application/json", Map.of(), body.toBytes(), NOTHING, NOTHING);
     }
 
     private static byte[] joined(byte[] first, byte[] second) {

@@ -121,7 +121,7 @@ final class BrowserSignIn {
         Response response = account == null
                 ? Response.text(403, failure.isEmpty() ? "this browser has no finished sign-in" : failure)
                 : RecordJson.bare(Login.of(account, token, logins.sessionLife()));
-        return response.with(Map.of("Set-Cookie", cookie(Content.NOTHING, ""))).uncached();
+        return response.with(Map.of("Set-Cookie", cookie(Content.NOTHING, "")));
     }
 
     private String landing() {
@@ -129,9 +129,7 @@ final class BrowserSignIn {
     }
 
     private static Response redirect(String target, String cookie) {
-        return Response.bare(302, "")
-                .with(Map.of("Location", target, "Set-Cookie", cookie))
-                .uncached();
+        return Response.bare(302, "").with(Map.of("Location", target, "Set-Cookie", cookie));
     }
 
     /** Has the status for programs and the audit log; a browser goes on to the console, which shows the message. */
@@ -141,8 +139,7 @@ final class BrowserSignIn {
             LOG.warn("OIDC sign-in failed (logged at most every 30 s): {}", message);
         }
         return Response.text(status, message)
-                .with(Map.of("Refresh", "0; url=" + landing(), "Set-Cookie", cookie(Content.FAILURE, message)))
-                .uncached();
+                .with(Map.of("Refresh", "0; url=" + landing(), "Set-Cookie", cookie(Content.FAILURE, message)));
     }
 
     /** Under HTTPS the name's prefix keeps other hosts of the domain from planting the cookie. It demands the path {@code /}. */

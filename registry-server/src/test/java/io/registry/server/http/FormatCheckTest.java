@@ -20,8 +20,8 @@ class FormatCheckTest {
                 .as(query)
                 .isInstanceOfSatisfying(RejectedRequest.class, e -> {
                     assertThat(e.response())
-                            .extracting(Response::status, Response::contentType, Response::noCache)
-                            .containsExactly(400, null, true);
+                            .extracting(Response::status, Response::contentType)
+                            .containsExactly(400, null);
                     assertThat(e.response().body()).startsWith(text).endsWith("\r\n");
                 });
     }

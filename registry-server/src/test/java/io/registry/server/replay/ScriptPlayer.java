@@ -48,6 +48,10 @@ final class ScriptPlayer implements AutoCloseable {
             "Encrypted-Data-Key",
             "Authorization");
 
+    /** The script shows these headers only where they differ or are absent. */
+    private static final Map<String, List<String>> USUAL =
+            Map.of("Cache-Control", List.of("no-cache,no-store"), "Pragma", List.of("no-cache"));
+
     private record Mask(Pattern pattern, String replacement) {}
 
     private record Client(String id, SdkConnection connection) {}
@@ -162,7 +166,10 @@ final class ScriptPlayer implements AutoCloseable {
         String type = response.headers().firstValue("Content-Type").orElse("-");
         StringBuilder head = new StringBuilder(response.statusCode() + " " + type);
         for (String name : HEADERS) {
-            response.headers().allValues(name).forEach(value -> head.append(" | " + name + ": " + value));
+            List<String> values = response.headers().allValues(name);
+            if (!values.equals(USUAL.getOrDefault(name, List.of()))) {
+                head.append(" | " + name + ": " + String.join(", ", values));
+            }
         }
         try (InputStream in = response.body()) {
             String body = read(type, in);

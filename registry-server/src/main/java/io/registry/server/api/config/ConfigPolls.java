@@ -382,7 +382,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
 
     private static Response answer(String changed) {
         String text = changed.isEmpty() ? "" : URLEncoder.encode(changed, StandardCharsets.UTF_8) + "\n";
-        return Response.jsonUtf8(text.getBytes(StandardCharsets.US_ASCII)).uncached();
+        return Response.jsonUtf8(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Completes all polls, so that shutdown does not wait for them. */

@@ -181,7 +181,6 @@ final class ConfigSearch {
         return new Response(
                 200,
                 "application/zip",
-                true,
                 Map.of("Content-Disposition", "attachment;filename=nacos_config_export.zip"),
                 zip,
                 new byte[0],

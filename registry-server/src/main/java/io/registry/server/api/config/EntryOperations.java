@@ -180,7 +180,7 @@ final class EntryOperations {
         if (tag != null) {
             headers.put("tag", tag);
         }
-        return response.with(headers).uncached();
+        return response.with(headers);
     }
 
     private String text(HttpCall call, ConfigEntry entry) {

@@ -14,6 +14,9 @@ import org.apache.tomcat.util.http.MimeHeaders;
  * Adds the constant headers to every response, including Tomcat's errors: the id by which clients notice a restart, and
  * the security headers. Names and metadata are untrusted, and a browser must not execute them.
  *
+ * <p>No response may be stored, because a shared cache takes a call with an {@code accessToken} for an anonymous one.
+ * Static files replace that header with their own.
+ *
  * <p><b>Threading</b>: stateless.
  */
 public final class ResponseHeaders extends ValveBase {
@@ -33,6 +36,9 @@ public final class ResponseHeaders extends ValveBase {
                 new Header(POLICY, "default-src 'self'"),
                 new Header("X-Content-Type-Options", "nosniff"),
                 new Header("X-Frame-Options", "DENY"),
+                // Both as Nacos sends them with a text.
+                new Header("Cache-Control", "no-cache,no-store"),
+                new Header("Pragma", "no-cache"),
                 new Header(HttpHeaders.PROCESS, process));
     }
 

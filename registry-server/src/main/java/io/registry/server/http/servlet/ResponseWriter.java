@@ -172,10 +172,6 @@ final class ResponseWriter implements WriteListener {
         if (response.contentType() != null) {
             servlet.setContentType(response.contentType());
         }
-        if (response.noCache()) {
-            servlet.setHeader("Pragma", "no-cache");
-            servlet.setHeader("Cache-Control", "no-cache,no-store");
-        }
         response.headers().forEach(servlet::setHeader);
         servlet.setContentLength(response.length());
     }
