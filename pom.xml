@@ -47,10 +47,11 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- With a common pool of one thread, as on two cores, every CompletableFuture would start a thread of its own. -->
-    <test.jvm-options>${test.permissions} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.extensions}</test.jvm-options>
+    <test.jvm-options>${test.agent} ${test.permissions} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=2 ${test.extensions}</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
-    <test.bounds/>
+    <test.soak/>
+    <test.agent/>
     <test.permissions/>
     <!-- Each JVM of the server's tests starts a node. More of them pay only where tests wait, as slow and long ones do. -->
     <server.forks>3</server.forks>
@@ -123,6 +124,7 @@
     <source-plugin.version>3.3.1</source-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -287,6 +289,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -326,7 +333,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm-options} ${test.jit} ${test.bounds}</argLine>
+            <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -420,7 +427,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>${test.jvm-options} ${test.jit} ${test.bounds}</argLine>
+          <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -502,13 +509,6 @@
       </properties>
     </profile>
     <profile>
-      <!-- For use while editing: also leaves out the tests that need a running node. -->
-      <id>quick</id>
-      <properties>
-        <excludedGroups>long,slow,node</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
       <!-- Only the *IT classes, which start processes. -->
       <id>processes</id>
       <build>
@@ -524,22 +524,64 @@
       </build>
     </profile>
     <profile>
-      <!-- Only the tests with this tag, with their random rounds bounded by time. -->
+      <!-- Only the tests with this tag, unless -Dgroups chooses others. -->
       <id>long</id>
       <properties>
         <groups>long</groups>
         <excludedGroups/>
         <server.forks>5</server.forks>
-        <test.jit/>
-        <test.bounds>-Dtests.seeds.seconds=90 -Dtests.fault.minutes=4 -Dtests.fault.client-minutes=3 -Dtests.kill.minutes=3 -Dtests.persistent.minutes=3 -Dtests.estate.minutes=3 -Dtests.mirror.minutes=3 -Dtests.token.minutes=4</test.bounds>
       </properties>
     </profile>
     <profile>
-      <!-- Added to "long": all seeds and the full durations. -->
+      <!-- Added to "long": many more seeds, and random faults for minutes. -->
       <id>soak</id>
       <properties>
-        <test.bounds/>
+        <test.soak>-Dtests.soak=true</test.soak>
       </properties>
+    </profile>
+    <profile>
+      <!-- Reports what the *Test classes reach, in each module and in those that it depends on. -->
+      <id>coverage</id>
+      <properties>
+        <test.agent>@{jacoco.agent}</test.agent>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <includes>
+                    <include>io.registry.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>report-aggregate</goal>
+                </goals>
+                <configuration>
+                  <includeCurrentProject>true</includeCurrentProject>
+                  <!-- Not the server's jar, which registry-junit has among its classes. -->
+                  <includes>
+                    <include>**/*.class</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Makes sources and Javadoc already with "package". -->

@@ -103,4 +103,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The simulations run long enough to gain from the optimizing compiler. -->
+      <id>long</id>
+      <properties>
+        <test.jit/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -448,7 +448,7 @@
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <groups>alone</groups>
+                  <groups>alone &amp; (${groups})</groups>
                   <!-- One that no test is in; an empty one would be that of the others. -->
                   <excludedGroups>nowhere</excludedGroups>
                   <forkCount>1</forkCount>

@@ -9,14 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A running nginx or HAProxy of this machine. Without the program, the test is skipped. */
 public final class ReverseProxy implements AutoCloseable {
-
-    private static final Path STREAM_MODULE = Path.of("/usr/lib/nginx/modules/ngx_stream_module.so");
 
     private final Process process;
 
@@ -46,9 +45,7 @@ public final class ReverseProxy implements AutoCloseable {
     /** Starts nginx with an {@code http} block and any {@code stream} block, and waits for a port of 127.0.0.1. */
     public static ReverseProxy nginx(Path directory, int port, String blocks) throws IOException {
         Program nginx = Program.assume("nginx");
-        String module = nginx.output("-V").contains("--with-stream=dynamic") && Files.exists(STREAM_MODULE)
-                ? "load_module " + STREAM_MODULE + ";"
-                : "";
+        String module = loadStreamModule(nginx.output("-V"));
         String paths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
                 .map(kind -> kind + "_temp_path " + kind + ";")
                 .collect(Collectors.joining(" "));
@@ -56,6 +53,19 @@ public final class ReverseProxy implements AutoCloseable {
         String config = module + "user root; daemon off; pid pid; error_log stderr; events {}\n"
                 + blocks.replaceFirst("(?m)^http \\{", "http { access_log off; " + paths);
         return start(nginx.with("-p", directory.toString(), "-e", "stderr", "-c"), directory, port, config);
+    }
+
+    /** A module fits only its own build of nginx, whose options say where it is. */
+    private static String loadStreamModule(String build) {
+        Path module = Path.of(option(build, "prefix", "/usr/local/nginx"))
+                .resolve(option(build, "modules-path", "modules"))
+                .resolve("ngx_stream_module.so");
+        return build.contains("--with-stream=dynamic") && Files.exists(module) ? "load_module " + module + ";" : "";
+    }
+
+    private static String option(String build, String name, String otherwise) {
+        Matcher option = Pattern.compile(" --" + name + "=(\\S+)").matcher(build);
+        return option.find() ? option.group(1) : otherwise;
     }
 
     /** Starts HAProxy, and waits for a port of 127.0.0.1. */
