@@ -51,7 +51,11 @@ class TagsTest {
         for (Path file : testsOfAllModules()) {
             String source = Files.readString(file);
             if (file.toString().endsWith("IT.java") || source.contains("@Tag(\"long\")")) {
-                found.put(file, subjects.stream().filter(each -> source.contains("\n@Tag(\"" + each + "\")")).toList());
+                found.put(
+                        file,
+                        subjects.stream()
+                                .filter(each -> source.contains("\n@Tag(\"" + each + "\")"))
+                                .toList());
             }
         }
 
@@ -70,7 +74,8 @@ class TagsTest {
     }
 
     private static List<String> listOfTheScript(String name) throws IOException {
-        Matcher list = Pattern.compile("(?m)^" + name + "=\\(([^)]+)\\)").matcher(Files.readString(Path.of("../.ci/run")));
+        Matcher list =
+                Pattern.compile("(?m)^" + name + "=\\(([^)]+)\\)").matcher(Files.readString(Path.of("../.ci/run")));
         assertThat(list.find()).as(".ci/run lists %s", name).isTrue();
         return List.of(list.group(1).split("\\s+", -1));
     }
@@ -78,9 +83,12 @@ class TagsTest {
     private static List<Path> testsOfAllModules() throws IOException {
         List<Path> tests = new ArrayList<>();
         try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(each -> each.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
+            for (Path sources : modules.map(each -> each.resolve("src/test/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
                 try (Stream<Path> files = Files.walk(sources)) {
-                    files.filter(each -> each.toString().matches(".*(Test|IT)\\.java")).forEach(tests::add);
+                    files.filter(each -> each.toString().matches(".*(Test|IT)\\.java"))
+                            .forEach(tests::add);
                 }
             }
         }

@@ -1,7 +1,6 @@
 package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.compat.driver.Words;
@@ -11,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Naming guarantees for every client version. */
 abstract class ClientContract extends EndingContract {
@@ -240,9 +241,9 @@ abstract class ClientContract extends EndingContract {
         consumer().awaitList(service, SOON, host.of(GROUP, service));
     }
 
-    @Test
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItTellsDifferences")
     void listenerReceivesTheDifferences() {
-        assumeTrue(version().tellsDifferences());
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         consumer().subscribeToDifferences(GROUP, service, service);
@@ -278,9 +279,9 @@ abstract class ClientContract extends EndingContract {
         assertThat(names).containsExactlyInAnyOrder("a", "b", "c");
     }
 
-    @Test
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItBatches")
     void batchReplacesWhatTheClientPublished() {
-        assumeTrue(version().batches());
         String service = newService();
         Host one = Host.of("10.1.1.1", 8080);
         Host two = Host.of("10.1.1.2", 8080).with(Map.of("k", "v"));
@@ -293,9 +294,9 @@ abstract class ClientContract extends EndingContract {
         assertThat(consumer().query(GROUP, service, "")).containsExactly(two.of(GROUP, service));
     }
 
-    @Test
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItFuzzyWatches")
     void fuzzyWatchTellsWhatIsThereAndWhatComesAndGoes() {
-        assumeTrue(version().fuzzyWatches());
         String group = "fuzzy-" + newService();
         Host host = Host.of("10.1.1.1", 8080);
         provider().register(group, "there", host);

@@ -2,7 +2,6 @@ package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Await;
@@ -12,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guarantees for every client version when connections break or clients exit. */
 abstract class EndingContract extends VersionedClients {
@@ -48,10 +49,10 @@ abstract class EndingContract extends VersionedClients {
         }
     }
 
-    @Test
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItBeats")
     @Tag("long")
     void instanceThatIsNotBeatenForIsUnhealthyAndThenGoes() {
-        assumeTrue(version().beats());
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         consumer().subscribe(GROUP, service, "", service);
@@ -66,9 +67,10 @@ abstract class EndingContract extends VersionedClients {
         consumer().awaitList(service, SILENCE);
     }
 
-    @Test
+    /** A 1.x client that shuts down just stops beating. */
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItConnects")
     void instanceOfAClientThatShutsDownGoes() {
-        assumeTrue(!version().beats(), "a 1.x client that shuts down just stops beating");
         String service = newService();
         Host host = Host.of("10.1.1.1", 8080);
         consumer().subscribe(GROUP, service, "", service);
@@ -100,9 +102,9 @@ abstract class EndingContract extends VersionedClients {
         assertThat(consumer().query(GROUP, service, "")).isEmpty();
     }
 
-    @Test
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("ifItConnects")
     void protectedListenerKeepsTheLastInstances() {
-        assumeTrue(!version().beats());
         String service = newService();
         String last = newService();
         Host host = Host.of("10.1.1.1", 8080);

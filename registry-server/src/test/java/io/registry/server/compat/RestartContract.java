@@ -1,7 +1,6 @@
 package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.AdminApi;
@@ -16,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -58,6 +58,10 @@ abstract class RestartContract {
 
     Set<ClientVersion> versions() {
         return versions;
+    }
+
+    Stream<ClientVersion> fuzzyWatchingVersions() {
+        return versions.stream().filter(ClientVersion::fuzzyWatches);
     }
 
     @BeforeAll
@@ -141,9 +145,8 @@ abstract class RestartContract {
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
+    @MethodSource("fuzzyWatchingVersions")
     void consumerWatchesAgain(ClientVersion version) {
-        assumeTrue(version.fuzzyWatches());
 
         provider(version).register(group(version), "later", HOST);
 

@@ -51,7 +51,7 @@ class SdkContractIT {
         @Override
         @BeforeAll
         void startClients() {
-            assumeTrue(Integer.getInteger(OTHER_PORT) != null, "no other server is given");
+            assumeTrue(Integer.getInteger(OTHER_PORT) != null, "needs a real Nacos at -D" + OTHER_PORT);
             super.startClients();
         }
 

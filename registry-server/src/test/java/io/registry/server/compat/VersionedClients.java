@@ -7,6 +7,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
@@ -46,6 +47,28 @@ abstract class VersionedClients {
 
     ClientVersion version() {
         return version;
+    }
+
+    // The sources for tests of what only some versions can do. The other versions get no case.
+
+    Stream<ClientVersion> ifItTellsDifferences() {
+        return Stream.of(version).filter(ClientVersion::tellsDifferences);
+    }
+
+    Stream<ClientVersion> ifItBatches() {
+        return Stream.of(version).filter(ClientVersion::batches);
+    }
+
+    Stream<ClientVersion> ifItFuzzyWatches() {
+        return Stream.of(version).filter(ClientVersion::fuzzyWatches);
+    }
+
+    Stream<ClientVersion> ifItBeats() {
+        return Stream.of(version).filter(ClientVersion::beats);
+    }
+
+    Stream<ClientVersion> ifItConnects() {
+        return Stream.of(version).filter(each -> !each.beats());
     }
 
     NacosClient provider() {

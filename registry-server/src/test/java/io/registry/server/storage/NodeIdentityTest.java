@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.distro.model.NodeId;
+import io.registry.server.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,16 +134,46 @@ class NodeIdentityTest {
 
     @ParameterizedTest
     @CsvSource({"data, data, data/lock", "data, data/new, data/new", "data/raft, data, data/raft"})
+    @Tag("slow")
     void aReadOnlyDirectoryIsRefusedWithTheReason(String readOnly, String configured, String denied)
             throws IOException {
         Path locked = Files.createDirectories(parent.resolve(readOnly));
-        assumeTrue(locked.toFile().setReadOnly() && !Files.isWritable(locked), "permissions do not bind this user");
+        assumeTrue(locked.toFile().setReadOnly(), "needs read-only directories");
         Path directory = parent.resolve(configured);
 
-        assertThatThrownBy(() -> NodeIdentity.take(directory, false, 0))
-                .isInstanceOf(IOException.class)
-                .hasMessage("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
+        assertThat(Files.isWritable(locked) ? Refusal.withoutRootsOverride(directory) : Refusal.of(directory))
+                .endsWith("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
                         + ": permission denied (expected: a directory that the user of this process may write;"
                         + " set registry.data-dir)");
+    }
+
+    /** Why a directory cannot be taken. */
+    static final class Refusal {
+
+        static String of(Path directory) {
+            try (NodeIdentity taken = NodeIdentity.take(directory, false, 0)) {
+                return "taken as " + taken.id();
+            } catch (IOException e) {
+                return String.valueOf(e.getMessage());
+            }
+        }
+
+        /** Permissions bind root only in a process that has given up the capability to override them. */
+        static String withoutRootsOverride(Path directory) {
+            return Program.assume("setpriv")
+                    .output(
+                            "--bounding-set=-dac_override",
+                            "--inh-caps=-dac_override",
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Refusal.class.getName(),
+                            directory.toString());
+        }
+
+        public static void main(String[] arguments) {
+            System.out.println(of(Path.of(arguments[0])));
+        }
     }
 }

@@ -22,7 +22,8 @@ class PrivateFilesTest {
 
     @BeforeEach
     void makeDataOfAnOlderNode() throws IOException {
-        assumeTrue(parent.getFileSystem().supportedFileAttributeViews().contains("unix"));
+        assumeTrue(
+                parent.getFileSystem().supportedFileAttributeViews().contains("unix"), "needs Unix file permissions");
         data = parent.resolve("data");
         Path log = Files.createDirectories(data.resolve("raft/group/current"));
         open(Files.writeString(log.resolve("log_0-9"), "keys"), "rw-r--r--");

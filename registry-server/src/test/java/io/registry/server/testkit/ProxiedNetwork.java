@@ -24,7 +24,7 @@ public final class ProxiedNetwork implements HostNetwork {
 
     /** Skips the test where the system has 127.0.0.1 only. */
     public ProxiedNetwork() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "the loopback interface has " + HIDDEN);
+        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
     }
 
     @Override

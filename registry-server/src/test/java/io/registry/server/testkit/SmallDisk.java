@@ -22,7 +22,7 @@ public final class SmallDisk implements AutoCloseable {
     /** Mounts one. */
     public static SmallDisk of(Path path, int bytes) throws IOException {
         Optional<SmallDisk> disk = tryMount(path, bytes);
-        assumeTrue(disk.isPresent(), "a file system can be mounted here");
+        assumeTrue(disk.isPresent(), "needs the right to mount a file system");
         return disk.orElseThrow();
     }
 
