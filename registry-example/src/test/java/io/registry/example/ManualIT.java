@@ -77,7 +77,8 @@ class ManualIT {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         // A JVM prints the options that it finds in its environment.
-        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_.*|.*JAVA.*_OPTIONS"));
+        builder.environment().keySet().removeIf(name -> name.matches("REGISTRY_.*|.*JAVA.*_OPTIONS|JAVA_OPTS"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("REGISTRY_CLI_PASSWORD", "PASSWORD");
         Process process = builder.start();
         try {

@@ -51,12 +51,10 @@ record ShellExample(String place, String command, String output) {
      */
     List<String> commandFor(String serverAddr) {
         if (OWN.matcher(command).matches()) {
-            Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-            Path jar = Repository.root()
-                    .resolve("registry-server/target/registry-server.jar")
+            Path script = Repository.root()
+                    .resolve("registry-server/target/bin/registry")
                     .toAbsolutePath();
-            List<String> line =
-                    new ArrayList<>(List.of(java.toString(), "-XX:TieredStopAtLevel=1", "-jar", jar.toString()));
+            List<String> line = new ArrayList<>(List.of(script.toString()));
             line.addAll(arguments());
             line.add("--server=" + serverAddr);
             return line;
