@@ -1,5 +1,6 @@
 package io.registry.client.sim;
 
+import io.registry.testing.Soak;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ClientSimulationLongTest {
 
     private static final long FIRST = Long.getLong("sim.first", 100_000);
-    private static final long COUNT = Long.getLong("sim.count", 100_000);
+    private static final long COUNT = Soak.count("sim.count", 10_000, 100_000);
 
     @Test
     void noClientMissesUpdatesOrLosesRegistrations() {

@@ -2,7 +2,6 @@ package io.registry.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.distro.sim.engine.Seeds;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -41,7 +40,7 @@ class ClientSimulationTest {
     }
 
     static void run(long first, long count) {
-        run(Seeds.stream(first, count));
+        run(LongStream.range(first, first + count));
     }
 
     private static void run(LongStream seeds) {

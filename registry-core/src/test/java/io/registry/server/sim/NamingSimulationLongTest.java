@@ -3,6 +3,7 @@ package io.registry.server.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.sim.NamingSimulation.Kind;
+import io.registry.testing.Soak;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NamingSimulationLongTest {
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 5_000);
+    private static final long COUNT = Soak.count("sim.count", 400, 5_000);
 
     @ParameterizedTest
     @EnumSource

@@ -1,10 +1,10 @@
 package io.registry.server.sim;
 
 import io.registry.distro.sim.Violation;
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.sim.NamingSimulation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The totals of many runs. Runs execute in parallel, each on one thread, and are added up sequentially. */
@@ -25,7 +25,7 @@ final class NamingTotals {
     static NamingTotals of(NamingSimulation simulation, long first, long count) {
         NamingTotals totals = new NamingTotals();
         return QuietLog.during(() -> {
-            Seeds.stream(first, count).parallel().forEach(seed -> totals.run(simulation, seed));
+            LongStream.range(first, first + count).parallel().forEach(seed -> totals.run(simulation, seed));
             return totals;
         });
     }

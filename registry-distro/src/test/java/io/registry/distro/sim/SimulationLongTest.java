@@ -2,6 +2,7 @@ package io.registry.distro.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.testing.Soak;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class SimulationLongTest {
 
     private static final long FIRST = Long.getLong("sim.first", 0);
-    private static final long COUNT = Long.getLong("sim.count", 20_000);
+    private static final long COUNT = Soak.count("sim.count", 3_000, 20_000);
 
     @Test
     void allNodesConvergeOnTheClientsState() {

@@ -1,8 +1,8 @@
 package io.registry.distro.sim;
 
-import io.registry.distro.sim.engine.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ public final class Totals {
     /** Runs many seeds, whatever becomes of any of them. */
     public static Totals of(Simulation simulation, long first, long count) {
         Totals totals = new Totals();
-        Seeds.stream(first, count).parallel().forEach(seed -> {
+        LongStream.range(first, first + count).parallel().forEach(seed -> {
             Outcome outcome = null;
             String failure = null;
             try {

@@ -5,6 +5,7 @@ import io.registry.server.fault.Fault;
 import io.registry.server.fault.FaultProgram;
 import io.registry.server.fault.Participant;
 import io.registry.server.testkit.TestCluster;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ class ClientsUnderFaultIT {
     void faultsStrikeAtRandom() {
         long seed = Long.getLong("tests.fault.seed", 2);
         try (FaultProgram program = new FaultProgram(cluster, seed, kinds(cluster.addresses()))) {
-            program.run(Duration.ofMinutes(Integer.getInteger("tests.fault.client-minutes", 5)));
+            program.run(Soak.minutes("tests.fault.client-minutes", 0, 5));
 
             System.out.println(program.summary());
         }

@@ -8,6 +8,7 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("faults")
 @Tag("long")
 class ConfigFaultIT {
-    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("tests.config.minutes", 2));
+    private static final Duration LENGTH = Soak.minutes("tests.config.minutes", 0, 2);
 
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
@@ -51,7 +53,7 @@ class ConfigFaultIT {
 
     @Test
     void nothingAcknowledgedIsLostAndEveryListenerEndsWithTheNewest() {
-        long seed = Long.getLong("tests.config.seed", System.nanoTime());
+        long seed = Soak.seed("tests.config.seed");
         System.out.println("tests.config.seed=" + seed);
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         try (TestCluster cluster = TestCluster.forkBreakable(3);
@@ -71,11 +73,11 @@ class ConfigFaultIT {
             }
             var writing = writer.scheduleAtFixedRate(() -> write(cluster), 0, 20, TimeUnit.MILLISECONDS);
             Random random = new Random(seed);
-            long end = System.nanoTime() + LENGTH.toNanos();
-            while (end - System.nanoTime() > 0) {
+            IntPredicate goesOn = Soak.rounds(6, LENGTH);
+            for (int round = 0; goesOn.test(round); round++) {
                 cluster.heal();
                 awaitWrites(100);
-                fault(cluster, random);
+                fault(cluster, random.nextInt(3), round % 3 == 0);
                 awaitWrites(100 + random.nextInt(300));
             }
             // The last fault outlasts the writes, so that no later change makes up for a missed notification.
@@ -130,9 +132,8 @@ class ConfigFaultIT {
         Await.until("more writes", SETTLED, () -> sent.get() >= wanted);
     }
 
-    private static void fault(TestCluster cluster, Random random) {
-        int member = random.nextInt(3);
-        if (random.nextInt(3) == 0) {
+    private static void fault(TestCluster cluster, int member, boolean kill) {
+        if (kill) {
             System.out.println("fault: kill " + member);
             cluster.node(member).kill();
         } else if (cluster.network().breaks()) {

@@ -15,6 +15,7 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.nacos.Application;
 import io.registry.server.testkit.nacos.Nacos;
 import io.registry.server.testkit.nacos.StandIn;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,9 +52,9 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init")
 class MirrorFaultIT {
 
-    private static final Duration FAULTS = Duration.ofMinutes(Integer.getInteger("tests.mirror.minutes", 10));
+    private static final Duration FAULTS = Soak.minutes("tests.mirror.minutes", 0, 10);
     private static final int SERVICES = Integer.getInteger("tests.mirror.services", 500);
-    private static final Duration QUIET = FAULTS.dividedBy(5);
+    private static final Duration QUIET = Duration.ofSeconds(Soak.count("tests.mirror.quiet-seconds", 36, 120));
     private static final long SEED = Long.getLong("tests.fault.seed", 1);
 
     /** The mirror's default. */
@@ -113,10 +115,10 @@ class MirrorFaultIT {
             estate.start();
             estate.awaitUnion(AGREE_MAX);
 
-            long start = System.nanoTime();
             // Every fault strikes once before any strikes again.
             List<Fault> faults = new ArrayList<>(possibleFaults());
-            for (int round = 0; round < faults.size() || since(start).compareTo(FAULTS) < 0; round++) {
+            IntPredicate goesOn = Soak.rounds(faults.size(), FAULTS);
+            for (int round = 0; goesOn.test(round); round++) {
                 if (round % faults.size() == 0) {
                     Collections.shuffle(faults, random);
                 }

@@ -10,6 +10,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestProvider;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ class SecuredClientsIT {
 
     private static final String SHORT_LIFE = "--registry.access.session-life=60s";
 
-    private static final Duration LONG = Duration.ofMinutes(Long.getLong("tests.token.minutes", 10));
+    private static final Duration LONG = Soak.minutes("tests.token.minutes", 4, 10);
 
     @SuppressWarnings("NullAway.Init")
     private static TestServer server;

@@ -3,6 +3,7 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.TestCluster;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +61,7 @@ class FaultIT {
     @Tag("long")
     void theClusterRecoversAfterManyRandomFaults() {
         long seed = Long.getLong("tests.fault.seed", 1);
-        int minutes = Integer.getInteger("tests.fault.minutes", 10);
+        int minutes = Soak.count("tests.fault.minutes", 0, 10);
         System.out.println("faults by chance: -Dtests.fault.seed=" + seed + " -Dtests.fault.minutes=" + minutes);
         try (TestCluster cluster = TestCluster.forkBreakable(3, LEASE);
                 FaultProgram program = new FaultProgram(cluster, seed, FaultProgram.ownKinds(cluster, seed, 4))) {

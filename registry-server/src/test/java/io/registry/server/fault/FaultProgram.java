@@ -4,6 +4,7 @@ import io.registry.client.Transport;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -129,19 +131,20 @@ public final class FaultProgram implements AutoCloseable {
         return turned;
     }
 
-    /** Lets faults strike for a time, each of them one of these kinds, and at last waits until every lease is over. */
+    /** Lets each kind of fault strike, then random ones until the time has passed, and waits until all leases end. */
     public void run(Duration length) {
-        long begin = System.nanoTime();
         check("at the beginning", false);
         List<Fault> possible = Fault.possibleIn(cluster);
-        for (int round = 1; System.nanoTime() - begin < length.toNanos(); round++) {
+        IntPredicate goesOn = Soak.rounds(possible.size(), length);
+        for (int round = 1; goesOn.test(round - 1); round++) {
             int faults = random.nextInt(4) == 0 ? 2 : 1;
             List<Integer> victims = new ArrayList<>();
             List<Fault> chosen = new ArrayList<>();
             for (int i = 0; i < faults; i++) {
                 victims.add((random.nextInt(cluster.nodes().size() - i) + (i == 0 ? 0 : victims.get(0) + 1))
                         % cluster.nodes().size());
-                chosen.add(possible.get(random.nextInt(possible.size())));
+                boolean inTurn = i == 0 && round <= possible.size();
+                chosen.add(possible.get(inTurn ? round - 1 : random.nextInt(possible.size())));
             }
             // Now and then longer than the leases.
             round(round, chosen, victims, Duration.ofMillis(500 + random.nextInt(round % 6 == 0 ? 30_000 : 9_000)));

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.fault.PersistentFaults.Kind;
 import io.registry.server.fault.PersistentFaults.Step;
-import java.time.Duration;
+import io.registry.testing.Soak;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,14 +61,11 @@ class PersistentFaultIT {
     @Test
     @Tag("long")
     void writesAreLinearizableUnderRandomFaults() {
-        long seed = Long.getLong("tests.persistent.seed", new Random().nextLong());
-        long end = System.nanoTime()
-                + Duration.ofMinutes(Long.getLong("tests.persistent.minutes", 20))
-                        .toNanos();
-        do {
-            run(seed, steps(new Random(seed)));
-            seed++;
-        } while (end - System.nanoTime() > 0);
+        long seed = Soak.seed("tests.persistent.seed");
+        IntPredicate goesOn = Soak.rounds(1, Soak.minutes("tests.persistent.minutes", 0, 20));
+        for (int round = 0; goesOn.test(round); round++) {
+            run(seed + round, steps(new Random(seed + round)));
+        }
     }
 
     /** Keeps the cluster between three and five members. */

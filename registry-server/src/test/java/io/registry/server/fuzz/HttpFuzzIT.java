@@ -3,10 +3,10 @@ package io.registry.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ class HttpFuzzIT {
     @Test
     @Tag("long")
     void manyMoreRandomRequestsBreakNothingAndLeaveNothing() throws IOException, InterruptedException {
-        run(Long.getLong("tests.fuzz.seed", 1_000L), Integer.getInteger("tests.fuzz.seeds", 60));
+        run(Long.getLong("tests.fuzz.seed", 1_000L), Soak.count("tests.fuzz.seeds", 10, 60));
     }
 
     @Test
@@ -169,13 +169,13 @@ class HttpFuzzIT {
         send(firstSeed, paths);
         cleanUp();
         long before = server.heapAfterCollection();
-        for (long seed : Seeds.of(firstSeed, seeds)) {
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             send(seed, paths);
             cleanUp();
             assertThat(logOfTrouble()).as("log after seed " + seed).isEmpty();
         }
         assertThat(server.heapAfterCollection() - before)
-                .as("growth of the heap after up to %s seeds from %s", seeds, firstSeed)
+                .as("growth of the heap after %s seeds from %s", seeds, firstSeed)
                 .isLessThan(HEAP_GROWTH_BYTES_MAX);
     }
 

@@ -2,10 +2,10 @@ package io.registry.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ class MemberPortsFuzzIT {
     @Test
     @Tag("long")
     void unauthenticatedCallersGetNothingInALongRun() throws Exception {
-        run(Long.getLong("tests.fuzz.seed", 1000), Integer.getInteger("tests.fuzz.seeds", 20));
+        run(Long.getLong("tests.fuzz.seed", 1000), Soak.count("tests.fuzz.seeds", 5, 20));
     }
 
     @Test
@@ -89,13 +89,13 @@ class MemberPortsFuzzIT {
         // Once without counting: what is loaded and kept for good is there afterwards.
         send(new Random(firstSeed));
         long before = node().heapAfterCollection();
-        for (long seed : Seeds.of(firstSeed, seeds)) {
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             send(new Random(seed));
             membersGoOn();
             assertThat(logOfTrouble()).as("log after seed " + seed).isEmpty();
         }
         assertThat(node().heapAfterCollection() - before)
-                .as("growth of the heap after up to %s seeds from %s", seeds, firstSeed)
+                .as("growth of the heap after %s seeds from %s", seeds, firstSeed)
                 .isLessThan(HEAP_GROWTH_BYTES_MAX);
     }
 

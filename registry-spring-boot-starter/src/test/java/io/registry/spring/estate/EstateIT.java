@@ -2,6 +2,7 @@ package io.registry.spring.estate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.testing.Soak;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,8 +13,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("spring")
 class EstateIT {
-
-    private final int minutes = Integer.getInteger("tests.estate.minutes", 60);
 
     @Test
     @Tag("long")
@@ -29,7 +28,8 @@ class EstateIT {
     @Test
     @Tag("long")
     void callsFindAnInstanceWhateverHappensToTheRegistry() {
-        long seed = Long.getLong("tests.estate.seed", System.nanoTime());
+        long seed = Soak.seed("tests.estate.seed");
+        int minutes = Soak.count("tests.estate.minutes", 0, 60);
         System.out.println("by chance: -Dtests.estate.seed=" + seed + " -Dtests.estate.minutes=" + minutes);
         try (Estate estate = new Estate(20, seed)) {
             estate.suffer(Duration.ofMinutes(minutes));
@@ -42,7 +42,7 @@ class EstateIT {
     @Test
     @Tag("long")
     void resourcesLevelOffUnderChurn() {
-        Duration period = Duration.ofMinutes(minutes).dividedBy(ResourceUse.SAMPLES);
+        Duration period = Soak.minutes("tests.estate.minutes", 3, 60).dividedBy(ResourceUse.SAMPLES);
         try (Estate estate = new Estate(20, 1)) {
             Churn churn = new Churn(estate.registry());
             ResourceUse use = new ResourceUse(estate.registry());

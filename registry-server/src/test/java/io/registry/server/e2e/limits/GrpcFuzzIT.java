@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,8 @@ class GrpcFuzzIT {
     @Test
     @Tag("long")
     void serverSurvivesRandomMessagesInLongRuns() {
-        for (long seed : Seeds.of(100, 20)) {
+        int seeds = Soak.count("tests.fuzz.seeds", 3, 20);
+        for (long seed = 100; seed < 100L + seeds; seed++) {
             // A failure must not depend on the configuration entries of earlier seeds.
             server.kill();
             server.deleteData();

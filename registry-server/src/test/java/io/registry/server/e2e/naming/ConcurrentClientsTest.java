@@ -2,12 +2,12 @@ package io.registry.server.e2e.naming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,11 +56,11 @@ class ConcurrentClientsTest {
 
     static LongStream seeds() {
         Long only = Long.getLong("tests.test.seed");
-        return only != null ? LongStream.of(only) : Seeds.stream(1, 10);
+        return only != null ? LongStream.of(only) : LongStream.rangeClosed(1, 10);
     }
 
     static LongStream manySeeds() {
-        return Seeds.stream(1_000, Integer.getInteger("tests.test.seeds", 100));
+        return LongStream.range(1_000, 1_000L + Soak.count("tests.test.seeds", 20, 100));
     }
 
     @ParameterizedTest

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.check.Names;
 import io.registry.api.model.ServiceKey;
-import io.registry.distro.sim.engine.Seeds;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Message;
@@ -12,6 +11,7 @@ import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.RandomText;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
+import io.registry.testing.Soak;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -139,7 +139,7 @@ class InstanceRoundTripTest {
     @Test
     @Tag("long")
     void randomTextsRoundTripOrAreRejectedForMoreSeeds() {
-        run(Long.getLong("tests.texts.seed", 1_000), Integer.getInteger("tests.texts.seeds", 500));
+        run(Long.getLong("tests.texts.seed", 1_000), Soak.count("tests.texts.seeds", 60, 500));
     }
 
     @Test
@@ -202,7 +202,7 @@ class InstanceRoundTripTest {
     }
 
     private void run(long first, int seeds) {
-        for (long seed : Seeds.of(first, seeds)) {
+        for (long seed = first; seed < first + seeds; seed++) {
             Random random = new Random(seed);
             try (Protocols protocols = new Protocols(server, random);
                     NamingClient observer = NamingClient.on(server.port())) {

@@ -3,6 +3,7 @@ package io.registry.server.e2e.storage;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.PersistentWriter;
 import io.registry.server.testkit.TestServer;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +35,7 @@ class KilledServerIT {
     @Test
     @Tag("long")
     void noAcknowledgedWriteIsLostInManyRounds() {
-        long end = System.nanoTime()
-                + Duration.ofMinutes(Long.getLong("tests.kill.minutes", 5)).toNanos();
-        killAndCompare(round -> System.nanoTime() - end < 0, 2);
+        killAndCompare(Soak.rounds(8, Soak.minutes("tests.kill.minutes", 0, 5)), 2);
     }
 
     private static void killAndCompare(IntPredicate goesOn, long seed) {
