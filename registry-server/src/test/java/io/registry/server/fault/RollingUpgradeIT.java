@@ -22,21 +22,21 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three members of a release are upgraded one after another, all downgraded, upgraded again and finalized, under
  * {@link Writers} and {@link WatchedLists}. At each stage, all members take writes of every kind that the release knows.
  * Nothing acknowledged is lost, no list is short, and the level stays until the end, although a member is emptied.
  *
- * <p>{@code -Dtests.upgrade.from} names the commit of the release, which is built into {@code target/foreign}.
+ * <p>{@code -Dtests.upgrade.from} names the commits of the releases, which are built into {@code target/foreign}.
  */
 @Tag("restarts")
 @Tag("long")
 class RollingUpgradeIT {
 
-    private static final String RELEASE = System.getProperty("tests.upgrade.from", "072b05f2");
     private static final String FINALIZE = "/v3/admin/core/cluster/upgrade/finalize";
     private static final Set<Stored> AFTER_LEVEL_4 = Set.of(
             Stored.VERSIONS, Stored.TOKEN, Stored.ROLE, Stored.EXTERNAL_USER, Stored.IMPORT_MARK, Stored.GRAY_RELEASE);
@@ -50,9 +50,16 @@ class RollingUpgradeIT {
 
     private final NodeCalls calls = new NodeCalls();
 
-    @Test
-    void nothingIsLostAndNoListIsShort(@TempDir Path directory) throws IOException, InterruptedException {
-        Path released = ReleasedServer.startScript(RELEASE);
+    /** The last release, and the last one with a lower feature level. */
+    static String[] releases() {
+        return System.getProperty("tests.upgrade.from", "245f3095,072b05f2").split(",", -1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void nothingIsLostAndNoListIsShort(String release, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        Path released = ReleasedServer.startScript(release);
         List<TestServer> upgraded = new ArrayList<>();
         try (TestCluster cluster = TestCluster.forkOn(new LoopbackNetwork(Ports::free), 3, node -> {
             upgraded.add(node);
@@ -64,7 +71,11 @@ class RollingUpgradeIT {
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
                 List<TestServer> old = List.copyOf(cluster.nodes());
-                int level = RELEASE.equals("dd614fd5") ? FeatureLevel.CONDITIONAL_REMOVAL : FeatureLevel.TRAFFIC;
+                int level = switch (release) {
+                    case "dd614fd5" -> FeatureLevel.CONDITIONAL_REMOVAL;
+                    case "072b05f2" -> FeatureLevel.TRAFFIC;
+                    default -> FeatureLevel.VERSION_1_1;
+                };
                 writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());
                 writers.start();
                 writers.awaitAllKinds();
@@ -90,7 +101,7 @@ class RollingUpgradeIT {
 
                 roll.accept("upgrade", upgraded.get(0));
                 Answer early = calls.exchange(members.get(0), SETTLED, "POST", FINALIZE);
-                assertThat(early.status()).as(early.body()).isEqualTo(409);
+                assertThat(early.status()).as(early.body()).isEqualTo(level < FeatureLevel.SUPPORTED ? 409 : 200);
                 awaitListeners(members);
                 upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
                 roll.accept(EMPTYING, upgraded.get(0));

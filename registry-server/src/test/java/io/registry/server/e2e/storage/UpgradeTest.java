@@ -27,13 +27,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * history, so that its replay must drop the same versions as that server did. With 072b05f2, each part has every kind
  * of record, among them tokens, a directory user, import marks, gray releases, zones and traffic rules; a purge made the
  * snapshot.
+ *
+ * <p>245f3095 opened the directory of 072b05f2 and finalized the upgrade. Before and after a snapshot of its own, it
+ * stored entries, an instance, a description alone, a token with its creator, a user with groups, and revoked JWTs.
  */
 @Tag("slow")
 class UpgradeTest {
     private static final String RELEASED_LOGIN = Http.basic("nacos", "password of the release");
 
     static List<String> releases() {
-        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5", "/upgrade/072b05f2");
+        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5", "/upgrade/072b05f2", "/upgrade/245f3095");
     }
 
     @ParameterizedTest
@@ -77,8 +80,13 @@ class UpgradeTest {
                             .body())
                     .contains("accessToken");
         }
-        if (release.endsWith("072b05f2")) {
+        if (release.endsWith("072b05f2") || release.endsWith("245f3095")) {
             assertOnlyKeptTokensWork(server, release);
+        }
+        if (release.endsWith("245f3095")) {
+            assertThat(get(server, "/v3/admin/core/ops/backup"))
+                    .as("subjects of revoked JWTs")
+                    .contains("snapshot-leaver", "tail-leaver");
         }
     }
 
