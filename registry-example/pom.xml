@@ -169,8 +169,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- These tests mostly wait, but a program needs a core to connect within the timeout of its first call. -->
-          <forkCount>2</forkCount>
+          <!-- Most of these tests wait, for what a program shows after some seconds. -->
+          <forkCount>3</forkCount>
           <!-- ExamplesIT is the longest, and must start first. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

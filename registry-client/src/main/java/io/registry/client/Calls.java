@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,9 @@ final class Calls {
 
     /** How much longer than its timeout a thread waits for a call, in case the loop is stalled. */
     private static final Duration STALL_MAX = Duration.ofSeconds(1);
+
+    /** The same for a call that waits for the client's start. */
+    private static final Duration STARTUP_MAX = Duration.ofMinutes(2);
 
     private final ClientCore core;
     private final ClientLoop loop;
@@ -69,10 +73,28 @@ final class Calls {
         return start(task, core.callMax());
     }
 
-    /** Starts a call. When it times out, the task's future is cancelled. */
+    /** Starts a call whose timeout begins after the client's start. When it times out, the task's future is cancelled. */
     <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> task, Duration max) {
+        return start(task, max, core.startup()::timeout);
+    }
+
+    private <T> CompletableFuture<T> start(
+            Supplier<CompletableFuture<T>> task,
+            Duration max,
+            BiFunction<Duration, Runnable, ClientLoop.Timer> duringStartup) {
+        if (!core.startup().isOver()) {
+            return startUntimed(() -> timed(task.get(), max, duringStartup));
+        }
         long calledNanos = loop.nowNanos();
-        return startUntimed(() -> timed(task.get(), calledNanos, max));
+        return startUntimed(() -> timed(
+                task.get(),
+                max,
+                (whole, cancel) -> loop.after(whole.minusNanos(loop.nowNanos() - calledNanos), cancel)));
+    }
+
+    /** Starts a call whose caller has chosen the timeout, and so does not want to wait for a silent server any longer. */
+    <T> CompletableFuture<T> startWithin(Supplier<CompletableFuture<T>> task, Duration max) {
+        return start(task, max, loop::afterIdle);
     }
 
     /** Starts a call that waits until a server responds or the service closes. */
@@ -89,12 +111,12 @@ final class Calls {
         return call;
     }
 
-    private <T> CompletableFuture<T> timed(CompletableFuture<T> request, long calledNanos, Duration max) {
+    private <T> CompletableFuture<T> timed(
+            CompletableFuture<T> request, Duration max, BiFunction<Duration, Runnable, ClientLoop.Timer> timers) {
         if (request.isDone()) {
             return request;
         }
-        Duration left = max.minusNanos(loop.nowNanos() - calledNanos);
-        ClientLoop.Timer timer = loop.after(left, () -> request.cancel(false));
+        ClientLoop.Timer timer = timers.apply(max, () -> request.cancel(false));
         return Outcome.mapFailure(request, failure -> {
             timer.cancel();
             if (withdrawing) {
@@ -115,7 +137,7 @@ final class Calls {
             throw new RegistryException(ErrorCode.ILLEGAL_STATE, "blocking call on the client's event loop");
         }
         try {
-            return loop.await(call, max.plus(STALL_MAX));
+            return loop.await(call, max.plus(core.startup().isOver() ? STALL_MAX : STARTUP_MAX));
         } catch (TimeoutException e) {
             giveUp(call);
             throw core.timeout(max);

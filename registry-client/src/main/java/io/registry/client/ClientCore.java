@@ -35,6 +35,7 @@ import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Outage;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.runtime.Startup;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
@@ -83,6 +84,7 @@ final class ClientCore {
     private final ClientCounters counters = new ClientCounters();
     private final ClientRuntime runtime;
     private final ClientLoop loop;
+    private final Startup startup;
     private final ClientOptions options;
     private final ServerList servers;
     private final ServiceCache cache;
@@ -109,6 +111,7 @@ final class ClientCore {
     ClientCore(ClientRuntime runtime, ClientOptions options) {
         this.runtime = runtime;
         this.loop = runtime.loop();
+        this.startup = new Startup(loop);
         this.options = options;
         this.servers = new ServerList(options.servers(), loop.random());
         this.cache = new ServiceCache(options.namespace(), options.pushEmptyProtection(), this::changed);
@@ -131,7 +134,7 @@ final class ClientCore {
         this.requests = new SingleRequests(grpc, tokens);
         ConfigFiles copies = configFiles(directory.resolve("config"));
         ConfigFiles good = configFiles(directory.resolve("config-good"));
-        this.configs = new ConfigEntries(loop, grpc, redo, outage, copies, good, listeners.unshared());
+        this.configs = new ConfigEntries(loop, grpc, redo, startup, outage, copies, good, listeners.unshared());
         this.configWrites = new ConfigWrites(requests, configs);
         this.watches = new FuzzyWatches(loop, redo, options.namespace(), listeners);
         AskedLists queryCache = new AskedLists(loop, options.namespace());
@@ -150,7 +153,7 @@ final class ClientCore {
         this.proxy = overGrpc() ? new NamingClientProxyDelegate(grpcProxy, httpProxy) : httpProxy;
         this.endpoint = options.endpoint().isEmpty()
                 ? null
-                : new EndpointList(runtime, options.endpoint(), servers, this::serversChanged, tls);
+                : new EndpointList(runtime, options.endpoint(), servers, this::serversChanged, startup::end, tls);
     }
 
     private ConfigFiles configFiles(Path parent) {
@@ -191,6 +194,10 @@ final class ClientCore {
     /** Returns an executor on which application code may block. */
     Executor callbacks() {
         return runtime.callbacks();
+    }
+
+    Startup startup() {
+        return startup;
     }
 
     Outage outage() {
@@ -256,6 +263,8 @@ final class ClientCore {
                 if (overGrpc() && !closed) {
                     redo.start();
                     grpc.start(http.responding());
+                } else {
+                    startup.end();
                 }
             });
         });
@@ -388,6 +397,7 @@ final class ClientCore {
 
         @Override
         public void connected(GrpcConnection connection) {
+            startup.end();
             streamViews.begin();
             connection.source().onStart(() -> scheduleProbationCheck(connection));
             configs.connected();
@@ -397,6 +407,7 @@ final class ClientCore {
 
         @Override
         public void unreachable() {
+            startup.end();
             outage.begin();
         }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -57,12 +58,12 @@ final class DefaultNamingService implements NamingService {
 
     @Override
     public void registerInstance(String serviceName, String groupName, Instance instance) {
-        calls.await(register(service(serviceName, groupName), instance, core.callMax()));
+        calls.await(register(service(serviceName, groupName), instance, calls::start));
     }
 
     @Override
     public CompletionStage<Void> registerInstanceAsync(String serviceName, String groupName, Instance instance) {
-        return calls.stage(() -> register(service(serviceName, groupName), instance, core.callMax()));
+        return calls.stage(() -> register(service(serviceName, groupName), instance, calls::start));
     }
 
     @Override
@@ -70,20 +71,23 @@ final class DefaultNamingService implements NamingService {
             String serviceName, String groupName, Instance instance, Duration timeout) {
         return calls.stage(() -> {
             RequestValidator.timeout("timeout", timeout, TIMEOUT_MAX);
-            return register(service(serviceName, groupName), instance, timeout);
+            return register(service(serviceName, groupName), instance, task -> calls.startWithin(task, timeout));
         });
     }
 
-    private CompletableFuture<Void> register(ServiceKey service, Instance instance, Duration max) {
+    private CompletableFuture<Void> register(
+            ServiceKey service,
+            Instance instance,
+            Function<Supplier<CompletableFuture<Void>>, CompletableFuture<Void>> start) {
         Instance checked = RequestValidator.registrable(options.labels().locate(instance));
         return checked.ephemeral()
-                ? calls.start(() -> core.proxy().register(this, service, checked), max)
-                : persistent(() -> core.proxy().registerPersistent(service, checked), max);
+                ? start.apply(() -> core.proxy().register(this, service, checked))
+                : persistent(start.apply(() -> core.proxy().registerPersistent(service, checked)));
     }
 
     /** Nothing retries a persistent write, so it goes on until its timeout even if its caller is interrupted. */
-    private CompletableFuture<Void> persistent(Supplier<CompletableFuture<Void>> write, Duration max) {
-        return calls.start(write, max).copy();
+    private static CompletableFuture<Void> persistent(CompletableFuture<Void> write) {
+        return write.copy();
     }
 
     @Override
@@ -114,7 +118,7 @@ final class DefaultNamingService implements NamingService {
             return deregisterEphemeral(service, List.of(instance));
         }
         Instance checked = RequestValidator.instance(instance);
-        return persistent(() -> core.proxy().deregisterPersistent(service, checked), core.callMax());
+        return persistent(calls.start(() -> core.proxy().deregisterPersistent(service, checked)));
     }
 
     private CompletableFuture<Void> deregisterEphemeral(ServiceKey service, List<Instance> instances) {

@@ -152,7 +152,6 @@ class HttpServersTest {
                 .endpoint("http://127.0.0.1:" + http.getAddress().getPort() + "/nacos/serverlist")
                 .grpcPortOffset(0)
                 .cacheDirectory(directory)
-                .requestTimeout(Duration.ofSeconds(20))
                 .build()) {
             naming.registerInstance("s", "10.0.0.1", 80);
 

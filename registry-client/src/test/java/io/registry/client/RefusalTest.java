@@ -54,7 +54,7 @@ class RefusalTest {
     void start() {
         server = StubServer.start();
         server.answer(this::answer);
-        naming = Await.connected(client());
+        naming = client();
     }
 
     @AfterEach

@@ -26,7 +26,9 @@ abstract class WithStubServer {
     @BeforeEach
     void start() {
         server = StubServer.start();
-        naming = Await.connected(client(server.address()).build());
+        naming = client(server.address()).build();
+        // A test may script answers that must not reach the set-up.
+        Await.until("connected", () -> !naming.status().server().isEmpty());
     }
 
     @AfterEach

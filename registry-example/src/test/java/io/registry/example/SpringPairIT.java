@@ -6,7 +6,6 @@ import io.registry.api.ConfigService;
 import io.registry.client.RegistryClient;
 import io.registry.junit.RegistryExtension;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -37,10 +36,8 @@ class SpringPairIT {
             visitor.awaitOutput(answer("hello", first));
             visitor.awaitOutput(answer("hello", second));
 
-            try (ConfigService editor = RegistryClient.builder()
-                    .serverAddr(SERVER.serverAddr())
-                    .requestTimeout(Duration.ofSeconds(60))
-                    .buildConfig()) {
+            try (ConfigService editor =
+                    RegistryClient.builder().serverAddr(SERVER.serverAddr()).buildConfig()) {
                 editor.publishConfig("greeter.properties", "DEFAULT_GROUP", "greeting.word=welcome", "properties");
             }
             visitor.awaitOutput(answer("welcome", first));
@@ -89,7 +86,6 @@ class SpringPairIT {
         command.set(3, name);
         command.add("--registry.client.server-addr=" + SERVER.serverAddr());
         command.add("--registry.client.cache.directory=" + cache);
-        command.add("--registry.import.timeout=80s");
         return Child.start(Repository.root(), command);
     }
 }

@@ -9,7 +9,6 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
@@ -68,10 +67,6 @@ class ResolverIT {
                 .serverAddr(SERVER.serverAddr())
                 .appName("provider")
                 .build();
-        // The first connection of a JVM loads gRPC, which on a busy machine outlasts the timeout of a call.
-        for (NamingService client : List.of(consumer, provider)) {
-            Await.until("a connection", () -> client.status().state() == ClientStatus.State.CONNECTED);
-        }
         resolvers = new RegistryNameResolverProvider(consumer);
         NameResolverRegistry.getDefaultRegistry().register(resolvers);
     }

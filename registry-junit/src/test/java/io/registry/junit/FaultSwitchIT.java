@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.ClientStatus;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
+import io.registry.client.NamingFactory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -38,8 +39,8 @@ class FaultSwitchIT {
 
     FaultSwitchIT(Registry registry, TestInfo test) {
         this.registry = registry;
-        this.provider = Patient.client(registry);
-        this.consumer = Patient.client(registry);
+        this.provider = NamingFactory.createNamingService(registry.clientProperties());
+        this.consumer = NamingFactory.createNamingService(registry.clientProperties());
         this.service = test.getDisplayName().replace("()", "");
     }
 

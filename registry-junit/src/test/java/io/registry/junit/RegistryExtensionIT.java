@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.api.NamingService;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
+import io.registry.client.NamingFactory;
 import java.lang.reflect.Proxy;
 import java.util.HashSet;
 import java.util.Set;
@@ -28,8 +29,8 @@ class RegistryExtensionIT {
 
     @Test
     void twoRegistriesShareNoInstances() {
-        try (NamingService first = Patient.client(FIRST);
-                NamingService second = Patient.client(SECOND)) {
+        try (NamingService first = NamingFactory.createNamingService(FIRST.clientProperties());
+                NamingService second = NamingFactory.createNamingService(SECOND.clientProperties())) {
             first.registerInstance("orders", "10.0.0.1", 1);
             second.registerInstance("orders", "10.0.0.2", 2);
 
@@ -42,7 +43,7 @@ class RegistryExtensionIT {
 
     @Test
     void settingsArrive() {
-        try (NamingService second = Patient.client(SECOND)) {
+        try (NamingService second = NamingFactory.createNamingService(SECOND.clientProperties())) {
             second.registerInstance("one", "10.0.0.2", 2);
 
             assertThatThrownBy(() -> second.registerInstance("too-many", "10.0.0.3", 3))

@@ -37,9 +37,6 @@ final class ServiceNames implements DisposableBean {
     private static final Duration RETRY_IN_OUTAGE = Duration.ofSeconds(2);
     private static final Duration RETRY_AFTER_REJECTION = Duration.ofSeconds(10);
 
-    /** How long after its creation a client may need for its first connection. */
-    private static final Duration WARM_UP = Duration.ofMillis(3500);
-
     private enum Outcome {
         ANSWERED,
         REJECTED,
@@ -74,7 +71,6 @@ final class ServiceNames implements DisposableBean {
     private final String group;
     private final Heartbeat heartbeat;
     private final ScheduledExecutorService timer = Timers.named("registry-service-names");
-    private final long createdNanos = System.nanoTime();
     private final AtomicLong queries = new AtomicLong();
     private final AtomicReference<State> state = new AtomicReference<>(new State(0, Outcome.ANSWERED, "", null));
     private final AtomicBoolean retrying = new AtomicBoolean();
@@ -128,8 +124,8 @@ final class ServiceNames implements DisposableBean {
     private void query(Runnable onOverdue, Runnable onEnd) {
         long number = queries.incrementAndGet();
         Runnable overdue = () -> {
-            // Without an earlier answer to fall back on, a connected server gets the whole request timeout.
-            if (state().names() != null || !Connection.isUp(naming)) {
+            // Without an earlier answer, the call gets its whole timeout, unless the cache can stand in for a server.
+            if (state().names() != null || (!Connection.isUp(naming) && !known().isEmpty())) {
                 update(unanswered(number, "the answer is overdue"));
                 onOverdue.run();
             }
@@ -149,20 +145,13 @@ final class ServiceNames implements DisposableBean {
 
     private CompletionStage<List<String>> pages(int number, List<String> found, Runnable overdue) {
         CompletionStage<ServicePage> request = AsyncCalls.services(naming, number, PAGE, group);
-        Future<?> deadline = timer.schedule(overdue, patienceNanos(), TimeUnit.NANOSECONDS);
+        Future<?> deadline = timer.schedule(overdue, Connection.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         return request.whenComplete((page, failure) -> deadline.cancel(false)).thenCompose(page -> {
             found.addAll(page.names());
             return page.names().size() == PAGE
                     ? pages(number + 1, found, overdue)
                     : CompletableFuture.completedFuture(List.copyOf(found));
         });
-    }
-
-    /** An empty list must not stand in for a registry that a cold JVM is still connecting to. */
-    private long patienceNanos() {
-        long usual = Connection.WAIT_MAX.toNanos();
-        long warmUp = WARM_UP.toNanos() - (System.nanoTime() - createdNanos);
-        return warmUp > usual && state().names() == null && known().isEmpty() ? warmUp : usual;
     }
 
     private State failed(long query, Throwable failure) {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,7 +38,6 @@ class AheadOfTimeIT {
         try (Registry registry = Registry.started()) {
             RegistryClient client = RegistryClient.builder()
                     .serverAddr(registry.serverAddr())
-                    .requestTimeout(Duration.ofSeconds(60))
                     .cacheDirectory(directory.resolve("editor"));
             try (ConfigService editor = client.buildConfig();
                     NamingService naming = client.build()) {
@@ -54,7 +52,6 @@ class AheadOfTimeIT {
                         "--spring.application.name=built",
                         "--server.port=0",
                         "--server.address=127.0.0.1",
-                        "--registry.import.timeout=90s",
                         "--registry.client.cache.directory=" + directory.resolve("cache"),
                         "--registry.client.server-addr=" + registry.serverAddr()));
                 try {

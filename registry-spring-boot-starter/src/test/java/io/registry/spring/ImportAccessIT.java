@@ -8,7 +8,6 @@ import io.registry.client.RegistryClient;
 import io.registry.junit.RegistryExtension;
 import io.registry.spring.WithImports.App;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,7 +50,6 @@ class ImportAccessIT {
         try (ConfigService editor = RegistryClient.builder()
                         .serverAddr(SERVER.serverAddr())
                         .credentials("nacos", ADMIN)
-                        .requestTimeout(Duration.ofSeconds(60))
                         .cacheDirectory(cache.resolve("editor"))
                         .buildConfig();
                 ConfigurableApplicationContext context = SpringApplication.run(
@@ -60,7 +58,6 @@ class ImportAccessIT {
                         "--spring.config.import=optional:registry:a.yaml,optional:registry:b.yaml,optional:registry:c.yaml",
                         "--encrypt.key=key",
                         "--registry.client.server-addr=" + SERVER.serverAddr(),
-                        "--registry.client.request-timeout=60s",
                         "--registry.client.cache.directory=" + cache,
                         "--registry.client.username=orders",
                         "--registry.client.password=" + WithImports.cipher(PASSWORD))) {

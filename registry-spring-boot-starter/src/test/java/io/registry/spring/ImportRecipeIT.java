@@ -18,7 +18,7 @@ import org.springframework.test.annotation.DirtiesContext;
 @SpringBootTest(
         classes = WithImports.Application.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
-        properties = {"spring.config.import=registry:orders.yaml", "registry.import.timeout=90s"})
+        properties = "spring.config.import=registry:orders.yaml")
 @Tag("spring")
 class ImportRecipeIT {
 
@@ -26,7 +26,6 @@ class ImportRecipeIT {
 
     static {
         Properties client = registry.clientProperties();
-        client.setProperty("registry.request-timeout", "60000");
         try (ConfigService config = ConfigFactory.createConfigService(client)) {
             config.publishConfig("orders.yaml", "DEFAULT_GROUP", "shop.limit: 10", "yaml");
         }

@@ -133,7 +133,6 @@ class RandomChangesIT extends WithImports {
                 .serverAddr(SERVER.serverAddr())
                 .namespace(namespace)
                 .redoInterval(Duration.ofMillis(200))
-                .requestTimeout(Duration.ofSeconds(60))
                 .cacheDirectory(directory.resolve("editor"));
         try (NamingService naming = client.build();
                 ConfigService editor = client.buildConfig()) {

@@ -11,7 +11,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -109,10 +108,8 @@ class SpringBoot3IT {
         String classPath = classPath(directory);
         assertThat(classPath).contains("spring-boot-3.5").doesNotContain("spring-boot-4");
         Path output = directory.resolve("output");
-        ConfigService editor = RegistryClient.builder()
-                .serverAddr(SERVER.serverAddr())
-                .requestTimeout(Duration.ofSeconds(30))
-                .buildConfig();
+        ConfigService editor =
+                RegistryClient.builder().serverAddr(SERVER.serverAddr()).buildConfig();
         editor.publishConfig("older.properties", "", "word=grüß\nplain.text=old", "properties");
         Process application = run(
                 output,
@@ -129,17 +126,14 @@ class SpringBoot3IT {
                 "--management.endpoint.env.show-values=always",
                 "--spring.config.import=registry:older.properties",
                 "--encrypt.key=key",
-                "--registry.import.timeout=90s",
                 "--registry.client.cache.directory=" + directory,
                 "--server.address=127.0.0.1",
                 "--spring.application.name=older",
                 "--registry.client.server-addr=" + SERVER.serverAddr(),
                 "--registry.registration.ip=127.0.0.1");
         try (editor;
-                NamingService naming = RegistryClient.builder()
-                        .serverAddr(SERVER.serverAddr())
-                        .requestTimeout(Duration.ofSeconds(30))
-                        .build()) {
+                NamingService naming =
+                        RegistryClient.builder().serverAddr(SERVER.serverAddr()).build()) {
             Applications.await("registered", () -> {
                 assertThat(application.isAlive()).as(() -> text(output)).isTrue();
                 return !naming.selectInstances("older", true).isEmpty();

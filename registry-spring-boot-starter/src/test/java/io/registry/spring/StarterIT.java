@@ -72,10 +72,7 @@ class StarterIT {
 
     /** Starts a context without a web server. */
     private ConfigurableApplicationContext light() {
-        return contexts.start(
-                nothing -> {},
-                "registry.client.server-addr=" + SERVER.serverAddr(),
-                "registry.client.request-timeout=60s");
+        return contexts.start(nothing -> {}, "registry.client.server-addr=" + SERVER.serverAddr());
     }
 
     private static List<String> ports(List<ServiceInstance> instances) {
@@ -149,10 +146,8 @@ class StarterIT {
                 "--registry.registration.port=7777",
                 "--registry.registration.weight=2.5");
 
-        try (NamingService naming = RegistryClient.builder()
-                .serverAddr(SERVER.serverAddr())
-                .requestTimeout(SOON)
-                .build()) {
+        try (NamingService naming =
+                RegistryClient.builder().serverAddr(SERVER.serverAddr()).build()) {
             Instance instance =
                     naming.getAllInstances("other-" + service, "G7", false).get(0);
             assertThat(instance.port()).isEqualTo(7777);

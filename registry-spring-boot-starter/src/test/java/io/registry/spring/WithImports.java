@@ -6,7 +6,6 @@ import static io.registry.spring.SharedRegistry.SERVER;
 import io.registry.api.ConfigService;
 import io.registry.client.RegistryClient;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,7 +154,6 @@ abstract class WithImports {
         all.put("spring.main.log-startup-info", "false");
         all.put("registry.client.server-addr", SERVER.serverAddr());
         all.put("registry.client.namespace", namespace);
-        all.put("registry.client.request-timeout", "60s");
         all.put("registry.client.cache.directory", directory.resolve("cache").toString());
         for (String setting : settings) {
             int at = setting.indexOf('=');
@@ -182,7 +180,6 @@ abstract class WithImports {
         try (ConfigService editor = RegistryClient.builder()
                 .serverAddr(SERVER.serverAddr())
                 .namespace(namespace)
-                .requestTimeout(Duration.ofSeconds(60))
                 .cacheDirectory(directory.resolve("editor"))
                 .buildConfig()) {
             edit.accept(editor);

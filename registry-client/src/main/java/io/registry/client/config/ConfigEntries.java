@@ -18,6 +18,7 @@ import io.registry.client.redo.RedoService;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outage;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.runtime.Startup;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ServerAnswer;
 import java.time.Duration;
@@ -56,6 +57,7 @@ public final class ConfigEntries {
     private final ClientLoop loop;
     private final GrpcClient client;
     private final RedoService redo;
+    private final Startup startup;
     private final Outage outage;
     private final ConfigFiles files;
     /** The texts that the application has marked as good. Absence replaces them, so that no deleted text stays. */
@@ -71,6 +73,7 @@ public final class ConfigEntries {
             ClientLoop loop,
             GrpcClient client,
             RedoService redo,
+            Startup startup,
             Outage outage,
             ConfigFiles files,
             ConfigFiles good,
@@ -78,6 +81,7 @@ public final class ConfigEntries {
         this.loop = loop;
         this.client = client;
         this.redo = redo;
+        this.startup = startup;
         this.outage = outage;
         this.files = files;
         this.good = good;
@@ -90,7 +94,7 @@ public final class ConfigEntries {
         CompletableFuture<Optional<Config>> result = new CompletableFuture<>();
         redo.add(key, entry.read);
         CompletableFuture<Void> asked = redo.changed(entry.read);
-        ClientLoop.Timer timeout = loop.after(max, () -> {
+        ClientLoop.Timer timeout = startup.timeout(max, () -> {
             if (client.connection() == null) {
                 outage.begin();
             }

@@ -108,6 +108,7 @@ public final class GrpcClient {
     private int attempt;
 
     private boolean attempting;
+    private ClientLoop.Timer attemptTimeout = () -> {};
 
     /** Whether the attempt is one of {@link #tryMove}. */
     private boolean moving;
@@ -286,12 +287,7 @@ public final class GrpcClient {
         attempting = true;
         int number = ++attempt;
         Hedge<Checked> hedge = new Hedge<>(loop, walk, serversAtOnce(), checks::check);
-        Duration max = loop.timeouts().connection();
-        loop.after(max, () -> {
-            if (number == attempt) {
-                failed(server, "no connection within " + max.toMillis() + " ms");
-            }
-        });
+        failAfter(loop.timeouts().connection(), server, "no connection");
         search = hedge.start(server);
         Outcome.of(search, (checked, failure) -> {
             if (number != attempt) {
@@ -306,6 +302,12 @@ public final class GrpcClient {
                         String.valueOf(failure.getMessage()));
             }
         });
+    }
+
+    /** Replaces the timeout of the running attempt. */
+    private void failAfter(Duration max, ServerAddress server, String cause) {
+        attemptTimeout.cancel();
+        attemptTimeout = loop.afterIdle(max, () -> failed(server, cause + " within " + max.toMillis() + " ms"));
     }
 
     /** Returns how many servers an attempt may check. */
@@ -327,11 +329,9 @@ public final class GrpcClient {
         connection.send(Requests.encode(setup, Map.of(), config.clientIp()));
         int number = attempt;
         if (checked.negotiates()) {
-            loop.after(SETUP_MAX, () -> {
-                if (number == attempt && connection == candidate) {
-                    failed(connection.server(), "no answer to the set-up within " + SETUP_MAX.toMillis() + " ms");
-                }
-            });
+            if (connection == candidate) {
+                failAfter(SETUP_MAX, connection.server(), "no answer to the set-up");
+            }
         } else {
             loop.after(SETUP_SETTLE, () -> {
                 if (number == attempt && connection == candidate) {
@@ -347,6 +347,7 @@ public final class GrpcClient {
         attempting = false;
         moving = false;
         attempt++;
+        attemptTimeout.cancel();
         connectedMillis = loop.nowMillis();
         failedSetups = 0;
         healthMisses = 0;
@@ -369,6 +370,7 @@ public final class GrpcClient {
 
     private void abandonAttempt() {
         attempt++;
+        attemptTimeout.cancel();
         search.cancel(false);
         if (candidate != null) {
             candidate.close();

@@ -159,7 +159,7 @@ public final class GrpcConnection {
         CompletableFuture<Envelope> result = new CompletableFuture<>();
         long startNanos = loop.nowNanos();
         ClientCall<OutboundEnvelope, Envelope> call = channel.newCall(Methods.CLIENT_UNARY, options);
-        ClientLoop.Timer timer = loop.after(max, () -> {
+        ClientLoop.Timer timer = loop.afterIdle(max, () -> {
             if (!result.isDone()) {
                 call.cancel("no answer", null);
                 result.completeExceptionally(

@@ -36,6 +36,7 @@ public final class EndpointList {
     private final String url;
     private final ServerList servers;
     private final Runnable changed;
+    private final Runnable noServers;
     private final @Nullable TlsContexts tls;
     private boolean closed;
 
@@ -44,14 +45,21 @@ public final class EndpointList {
      *
      * @param servers receives the list
      * @param changed called when the list changes
+     * @param noServers called after each poll that leaves the client without a server
      * @param tls used for {@code https}; null for the JVM's defaults
      */
     public EndpointList(
-            ClientRuntime runtime, String url, ServerList servers, Runnable changed, @Nullable TlsContexts tls) {
+            ClientRuntime runtime,
+            String url,
+            ServerList servers,
+            Runnable changed,
+            Runnable noServers,
+            @Nullable TlsContexts tls) {
         this.runtime = runtime;
         this.url = url;
         this.servers = servers;
         this.changed = changed;
+        this.noServers = noServers;
         this.tls = tls;
     }
 
@@ -74,6 +82,9 @@ public final class EndpointList {
                 failed("status " + answer.status());
             } else {
                 read(answer);
+            }
+            if (servers.all().isEmpty()) {
+                noServers.run();
             }
         });
     }

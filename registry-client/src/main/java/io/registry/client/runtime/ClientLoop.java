@@ -110,6 +110,13 @@ public abstract class ClientLoop {
         }
     }
 
+    /** Runs a task once the loop has been idle for about this long in all. Must be called on the loop. */
+    public final Timer afterIdle(Duration delay, Runnable task) {
+        IdleTimer timer = new IdleTimer(this, delay, task);
+        timer.start();
+        return timer;
+    }
+
     private static void run(Runnable task) {
         try {
             task.run();

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The client's internal timeouts and retry delays.
  *
- * @param connection the total timeout of a connection attempt
+ * @param connection how long a connection attempt may take until its set-up
  * @param token how long requests wait for a login
  * @param refusedFirst the first retry delay after a rejection; permissions may have been revoked by mistake
  * @param refusedLast the maximum retry delay after a rejection

@@ -51,7 +51,7 @@ class NamingServiceMetricsTest {
             case "SubscribeServiceRequest" -> StubServer.subscribed(SERVICE, 100, Instance.of("10.0.0.1", 80));
             default -> null;
         });
-        naming = Await.connected(client("a").build());
+        naming = client("a").build();
         new NamingServiceMetrics(naming).bindTo(meters);
     }
 
@@ -200,7 +200,6 @@ class NamingServiceMetricsTest {
             Object builder = factory.getMethod("builder").invoke(null);
             factory.getMethod("serverAddr", String.class).invoke(builder, server.address());
             factory.getMethod("grpcPortOffset", int.class).invoke(builder, 0);
-            factory.getMethod("requestTimeout", Duration.class).invoke(builder, Duration.ofSeconds(30));
             factory.getMethod("cacheDirectory", Path.class).invoke(builder, directory);
             try (AutoCloseable plain =
                     (AutoCloseable) factory.getMethod("build").invoke(builder)) {

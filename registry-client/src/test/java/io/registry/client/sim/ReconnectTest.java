@@ -99,7 +99,8 @@ class ReconnectTest {
             throw new OutOfMemoryError("injected");
         };
         sim.proxy = call -> SimFixture.answer(200, "10.0.0.1");
-        runtime.loop().execute(new EndpointList(runtime, "http://endpoint/list", servers, changed, null)::start);
+        runtime.loop()
+                .execute(new EndpointList(runtime, "http://endpoint/list", servers, changed, () -> {}, null)::start);
         sim.await(() -> !servers.all().isEmpty());
 
         sim.proxy = call -> SimFixture.answer(200, "10.0.0.2");

@@ -1,7 +1,5 @@
 package io.registry.client.stub;
 
-import io.registry.api.ClientStatus;
-import io.registry.api.NamingService;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -13,12 +11,6 @@ public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private Await() {}
-
-    /** Returns a client once it is connected. In a cold JVM that can take longer than a request timeout. */
-    public static NamingService connected(NamingService naming) {
-        until("connected", () -> naming.status().state() == ClientStatus.State.CONNECTED);
-        return naming;
-    }
 
     /** Returns when the condition holds; fails when it does not within 30 seconds. */
     public static void until(String what, BooleanSupplier condition) {

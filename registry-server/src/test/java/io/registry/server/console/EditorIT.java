@@ -66,7 +66,6 @@ class EditorIT extends BrowserSuite {
                 .namespace(NAMESPACE)
                 .credentials(USER, USER)
                 .appName("checkout")
-                .requestTimeout(AdminApi.WAIT)
                 .cacheDirectory(cache)
                 .buildConfig()) {
             client.subscribe(

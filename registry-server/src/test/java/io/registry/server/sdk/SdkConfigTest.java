@@ -63,7 +63,7 @@ class SdkConfigTest {
     }
 
     private RegistryClient client(String address) {
-        return RegistryClient.builder().serverAddr(address).requestTimeout(SOON).cacheDirectory(cache);
+        return RegistryClient.builder().serverAddr(address).cacheDirectory(cache);
     }
 
     private static void assertFails(ErrorCode code, String message, Runnable call) {

@@ -80,7 +80,7 @@ class SdkGrayTest {
     }
 
     private RegistryClient client(String address) {
-        return RegistryClient.builder().serverAddr(address).requestTimeout(SOON).cacheDirectory(cache);
+        return RegistryClient.builder().serverAddr(address).cacheDirectory(cache);
     }
 
     private ConfigService on(String address, String track) {
@@ -269,7 +269,6 @@ class SdkGrayTest {
         Properties properties = new Properties();
         properties.setProperty("serverAddr", server.address());
         properties.setProperty("registry.cache-directory", cache.toString());
-        properties.setProperty("registry.request-timeout", Long.toString(SOON.toMillis()));
         properties.setProperty("nacos.app.conn.labels", "team=shop");
         properties.setProperty("nacos.config.gray.label", "blue");
 

@@ -41,13 +41,6 @@ class SdkOutageIT {
     @BeforeAll
     static void startServer() {
         server = TestServer.fork();
-        // The first connection of a JVM loads gRPC, which on a busy machine outlasts the timeout of a call.
-        try (NamingService first = client(server.address())) {
-            Await.until(
-                    "a first connection",
-                    Duration.ofMinutes(1),
-                    () -> first.status().state() == ClientStatus.State.CONNECTED);
-        }
     }
 
     @AfterAll

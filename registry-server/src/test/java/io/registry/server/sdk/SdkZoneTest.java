@@ -31,7 +31,6 @@ class SdkZoneTest {
     private static NamingService client(TestServer server, Transport transport, String zone) {
         return RegistryClient.builder()
                 .serverAddr(server.address())
-                .requestTimeout(SOON)
                 .transport(transport)
                 .zone(zone)
                 .build();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** An HTTP server that answers every request with 200. */
 final class Provider implements AutoCloseable {
@@ -24,7 +23,6 @@ final class Provider implements AutoCloseable {
         server.start();
         naming = RegistryClient.builder()
                 .serverAddr(registry)
-                .requestTimeout(Duration.ofSeconds(30))
                 .cacheDirectory(cache)
                 .build();
     }

@@ -1,6 +1,5 @@
 package io.registry.server.compat.driver;
 
-import io.registry.api.ClientStatus.State;
 import io.registry.api.NamingService;
 import io.registry.api.listen.ServiceListener;
 import io.registry.api.model.Instance;
@@ -8,9 +7,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.api.model.ServicePage;
 import io.registry.api.select.InstanceSelector;
 import io.registry.client.NamingFactory;
-import io.registry.server.testkit.Await;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,8 +19,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Runs the SDK of this project and does what the lines on its input say, as {@link ClientDriver} does with others. */
 public final class SdkDriver {
-
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(90);
 
     private final NamingService naming;
     private final Conversation conversation;
@@ -42,8 +37,6 @@ public final class SdkDriver {
     public static void main(String[] args) throws IOException {
         Conversation conversation = Conversation.begin();
         NamingService naming = NamingFactory.createNamingService(Conversation.properties(args));
-        // A released client connects while it is created. On a busy machine a new JVM takes longer than a call may.
-        Await.until("a server is connected", CONNECT_MAX, () -> naming.status().state() == State.CONNECTED);
         conversation.answerAll(new SdkDriver(naming, conversation)::run);
         // All threads of the SDK are daemons: the process ends here without being made to.
     }

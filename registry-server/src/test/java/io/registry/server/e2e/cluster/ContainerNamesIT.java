@@ -40,7 +40,6 @@ class ContainerNamesIT {
             try (NamingService naming = RegistryClient.builder()
                     .serverAddr(args[0])
                     .credentials("nacos", Administrator.PASSWORD)
-                    .requestTimeout(Duration.ofMinutes(1))
                     .build()) {
                 naming.registerInstance("stock", "127.0.0.9", 80);
                 System.in.readAllBytes();

@@ -149,7 +149,6 @@ class MemberAddressesTest {
         try (NamingService client = RegistryClient.builder()
                 .serverAddr(address)
                 .cacheDirectory(cache)
-                .requestTimeout(WAIT)
                 .build()) {
             client.registerInstance(name, "127.0.0.9", 80);
             publish(nodes.get(0), name);

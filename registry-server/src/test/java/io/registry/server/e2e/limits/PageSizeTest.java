@@ -16,7 +16,6 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,10 +39,8 @@ class PageSizeTest {
         String service = Unique.name("paged");
         String query = "?pageNo=1&pageSize=" + Integer.MAX_VALUE + "&clusterName=DEFAULT&serviceName=DEFAULT_GROUP@@"
                 + service;
-        try (NamingService naming = RegistryClient.builder()
-                .serverAddr(server.address())
-                .requestTimeout(Duration.ofSeconds(60))
-                .build()) {
+        try (NamingService naming =
+                RegistryClient.builder().serverAddr(server.address()).build()) {
             naming.batchRegisterInstance(
                     service,
                     "DEFAULT_GROUP",

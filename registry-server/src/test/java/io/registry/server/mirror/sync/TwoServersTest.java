@@ -173,7 +173,6 @@ class TwoServersTest {
                 .serverAddr(server.address())
                 .namespace(namespace)
                 .credentials("nacos", Administrator.PASSWORD)
-                .requestTimeout(Duration.ofSeconds(30))
                 .cacheDirectory(cache)
                 .build();
     }
