@@ -1,6 +1,7 @@
 package io.registry.spring.estate;
 
 import io.registry.api.error.RegistryException;
+import io.registry.testing.Soak;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 
 /**
  * Applications of both kinds, over both transports, each with an instance of its own service or of a shared one. They
@@ -82,12 +84,12 @@ final class Estate implements AutoCloseable {
         caller.start();
     }
 
-    /** Injects random faults into the registry, one at a time, for a while, as applications come and go. */
+    /** Injects each kind of fault, then random ones until the time has passed, as applications come and go. */
     void suffer(Duration time) {
         List<Fault> faults = List.of(Fault.values());
-        long end = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - end < 0) {
-            Fault fault = faults.get(random.nextInt(faults.size()));
+        IntPredicate goesOn = Soak.rounds(faults.size(), time);
+        for (int round = 0; goesOn.test(round); round++) {
+            Fault fault = faults.get(round < faults.size() ? round : random.nextInt(faults.size()));
             Duration lasts = Duration.ofMillis(500 + random.nextInt(fault == Fault.STOPPED ? 25_000 : 8_000));
             Member leaving = oneOfSeveral();
             if (random.nextInt(4) == 0) {
