@@ -85,6 +85,10 @@ final class StoreStateMachine extends BaseStateMachine {
     private final LogErasure erasure;
     private final RecentResults results = new RecentResults();
     private final ReentrantLock applying = new ReentrantLock();
+
+    /** Keeps {@link #publish} from the private store while that is empty. Taken before {@link #applying}. */
+    private final ReentrantLock loading = new ReentrantLock();
+
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
     private volatile PersistentStore target = new PersistentStore();
 
@@ -94,7 +98,7 @@ final class StoreStateMachine extends BaseStateMachine {
     /** Whether all entries committed before the log was opened are applied. Written under the lock. */
     private volatile boolean caughtUp;
 
-    /** Set at an undecodable entry. After it, nothing is applied, published or compacted into a snapshot. */
+    /** Set at an undecodable entry, or if the state is lost. After it, nothing is applied, published or compacted into a snapshot. */
     private volatile boolean halted;
 
     /** The index of the latest purge, or of a snapshot that may include one. Written under the lock. */
@@ -221,6 +225,30 @@ final class StoreStateMachine extends BaseStateMachine {
         if (snapshot == null) {
             return;
         }
+        if (!loadInPlaceOfPrivateState(snapshot)) {
+            restore(snapshot);
+        }
+    }
+
+    /** Drops a state that has no readers first, so that the heap need not hold two. Returns false if it is published. */
+    private boolean loadInPlaceOfPrivateState(SingleFileSnapshotInfo snapshot) throws IOException {
+        loading.lock();
+        try {
+            if (target == shared) {
+                return false;
+            }
+            target = new PersistentStore();
+            restore(snapshot);
+            return true;
+        } catch (IOException | RuntimeException e) {
+            halted = true;
+            throw e;
+        } finally {
+            loading.unlock();
+        }
+    }
+
+    private void restore(SingleFileSnapshotInfo snapshot) throws IOException {
         PersistentState state = SnapshotFiles.read(snapshot);
         applying.lock();
         try {
@@ -243,6 +271,7 @@ final class StoreStateMachine extends BaseStateMachine {
      * @return false if an entry was not understood, so that the state is no longer updated
      */
     boolean publish(boolean whole) {
+        loading.lock();
         applying.lock();
         try {
             if (target != shared && !halted) {
@@ -257,6 +286,7 @@ final class StoreStateMachine extends BaseStateMachine {
             return !halted;
         } finally {
             applying.unlock();
+            loading.unlock();
         }
     }
 

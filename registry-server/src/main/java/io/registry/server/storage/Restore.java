@@ -173,11 +173,11 @@ public final class Restore {
 
         void propose(PersistentCommand change) {
             int length = change instanceof ConfigCommand.PutConfig put
-                    ? put.entry().text().length()
+                    ? put.entry().content().length()
                     : change instanceof ConfigCommand.RestoreVersion restore
-                            ? restore.version().entry().text().length()
+                            ? restore.version().entry().content().length()
                             : change instanceof ConfigCommand.RestoreGray gray
-                                    ? gray.release().entry().text().length()
+                                    ? gray.release().entry().content().length()
                                     : 0;
             while (pending.size() == WINDOW || !pending.isEmpty() && characters + length > WINDOW_CHARACTERS) {
                 awaitOldest();

@@ -2,7 +2,7 @@ package io.registry.server.storage;
 
 /**
  * How large a backup a server restores: whatever it may hold itself. A larger state passes only if it takes a quarter of the
- * heap in the file and half in memory. That size is an estimate, and G1 can need twice as much for long texts.
+ * heap in the file and half in memory. That size is an estimate.
  *
  * @param stateBytes in memory, without the history; see {@link BackupCounts#heapBytes}
  */

@@ -415,7 +415,7 @@ public final class ConfigOperator {
 
     /** Runs a write once a stored text has passed the check of a publication. Does not block. */
     <T> CompletionStage<T> whenWellFormed(ConfigKey key, ConfigEntry entry, Supplier<CompletionStage<T>> write) {
-        return textCheck.offload(entry.text().length(), () -> {
+        return textCheck.offload(entry.content().length(), () -> {
             if (entry.encryptedDataKey().isEmpty()) {
                 textCheck.check(key, entry.type(), entry.text());
             }

@@ -176,9 +176,9 @@ class ConfigHistoryTest {
 
         PersistentState read = roundTrip(store.state());
 
-        String text = Objects.requireNonNull(read.configuration().get(key("a"))).text();
+        var text = Objects.requireNonNull(read.configuration().get(key("a"))).content();
         assertThat(read.history().versions(key("a")).subList(1, 3))
-                .allSatisfy(version -> assertThat(version.entry().text()).isSameAs(text));
+                .allSatisfy(version -> assertThat(version.entry().content()).isSameAs(text));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.registry.server.core.persistent;
 
+import io.registry.server.core.model.config.ChunkedText;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
@@ -84,6 +85,8 @@ public final class RandomCommands {
     private Object value(Class<?> type, Type generic) {
         if (type == String.class) {
             return text();
+        } else if (type == ChunkedText.class) {
+            return new ChunkedText(text());
         } else if (type == int.class) {
             return random.nextInt(5) == 0 ? random.nextInt() : random.nextInt(3);
         } else if (type == long.class) {

@@ -125,7 +125,13 @@ final class ConfigBatches {
                         ErrorCode.NOT_FOUND,
                         "id: " + copy.cfgId() + " (expected: that of an entry, from a current list)");
             }
-            chars += entry.text().length();
+            chars += entry.content().length();
+            if (chars > ConfigArchive.BYTES_MAX) {
+                throw Params.refusal(
+                        "body",
+                        "texts of " + chars + " characters or more",
+                        "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
+            }
             ConfigKey target = ConfigNames.key(
                     namespace, orElse(copy.group(), source.group()), orElse(copy.dataId(), source.dataId()));
             if (drafts.put(target, configuration.encryption().copy(source, entry, target)) != null) {
@@ -133,12 +139,6 @@ final class ConfigBatches {
             }
         }
         authorize(policy, call, Rule.OPERATE, drafts.keySet());
-        if (chars > ConfigArchive.BYTES_MAX) {
-            throw Params.refusal(
-                    "body",
-                    "texts of " + chars + " characters",
-                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
-        }
         drafts.forEach(configuration::check);
         return drafts;
     }

@@ -106,8 +106,8 @@ final class ConfigSearch {
                 .toList();
         Page<Map.Entry<ConfigKey, ConfigEntry>> page = query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS));
         long chars = page.pageItems().stream()
-                .mapToLong(
-                        each -> ROW_CHARS + (withText ? each.getValue().text().length() : 0))
+                .mapToLong(each ->
+                        ROW_CHARS + (withText ? each.getValue().content().length() : 0))
                 .sum();
         return longTexts.encode(chars, () -> Response.jsonUtf8(write(page, withText)));
     }

@@ -13,7 +13,7 @@ final class EntryDifferences {
     private record Field(String name, Function<ConfigEntry, Object> value) {}
 
     private static final List<Field> FIELDS = List.of(
-            new Field("content", ConfigEntry::text),
+            new Field("content", ConfigEntry::content),
             new Field("type", ConfigEntry::type),
             new Field("desc", ConfigEntry::description),
             new Field("configTags", ConfigEntry::tags),

@@ -160,7 +160,7 @@ final class EntryOperations {
     }
 
     private <T> T encode(ConfigEntry entry, Supplier<T> response) {
-        return longTexts.encode(entry.text().length(), response);
+        return longTexts.encode(entry.content().length(), response);
     }
 
     private static Response withHeaders(Response response, ConfigTexts.Served served) {

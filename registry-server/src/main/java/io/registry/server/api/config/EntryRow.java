@@ -65,7 +65,7 @@ record EntryRow(
                 served.isBeta(),
                 entry.description().isEmpty() ? null : entry.description(),
                 entry.tags().isEmpty() ? null : String.join(",", entry.tags()),
-                text == null || text.equals(entry.text()) ? null : true,
+                text == null || entry.content().contentEquals(text) ? null : true,
                 encodedTag(served));
     }
 

@@ -86,7 +86,7 @@ final class GrayRoutes {
                 .filter(each -> name == null || each.name().equals(name))
                 .toList();
         long chars = releases.stream()
-                .mapToLong(each -> each.entry().text().length())
+                .mapToLong(each -> each.entry().content().length())
                 .sum();
         if (releases.size() > 1 && chars > PageBody.BYTES_MAX) {
             throw GrayParams.NAME.refusal(
@@ -244,7 +244,7 @@ final class GrayRoutes {
         GrayRelease beta = texts.gray().named(GrayRule.BETA);
         return beta == null
                 ? response.apply(null)
-                : longTexts.encode(beta.entry().text().length(), () -> response.apply(row(texts, beta)));
+                : longTexts.encode(beta.entry().content().length(), () -> response.apply(row(texts, beta)));
     }
 
     private Operation stopBetaOperation() {

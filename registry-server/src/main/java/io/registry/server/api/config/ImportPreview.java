@@ -60,8 +60,8 @@ record ImportPreview(
                 equal.add(new Name(key.group(), key.dataId()));
                 continue;
             }
-            boolean shown = differences.contains("content") && after.text().length() <= room;
-            room -= shown ? after.text().length() : 0;
+            boolean shown = differences.contains("content") && after.content().length() <= room;
+            room -= shown ? after.content().length() : 0;
             changed.add(new Changed(
                     key.group(),
                     key.dataId(),

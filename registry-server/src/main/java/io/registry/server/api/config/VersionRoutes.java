@@ -173,7 +173,7 @@ final class VersionRoutes {
 
     private Response success(Api api, ConfigVersion version, Function<ConfigVersion, Object> row) {
         // A row may also hold the text that followed, which is usually about as long.
-        return longTexts.encode(2L * version.entry().text().length(), () -> api.success(row.apply(version)));
+        return longTexts.encode(2L * version.entry().content().length(), () -> api.success(row.apply(version)));
     }
 
     private VersionRow withText(ConfigVersion version) {

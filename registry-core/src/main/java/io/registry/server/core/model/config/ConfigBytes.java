@@ -18,7 +18,7 @@ public final class ConfigBytes {
                 + text(key.namespace())
                 + text(key.group())
                 + text(key.dataId())
-                + text(entry.text())
+                + entry.content().heapBytes()
                 + text(entry.md5())
                 + text(entry.type())
                 + text(entry.encryptedDataKey())

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A configuration entry. Times are epoch milliseconds.
  *
- * @param text never blank
+ * @param content the text, never blank
  * @param md5 of the UTF-8 text, in lower-case hexadecimal
  * @param type the format, such as {@code yaml}
  * @param encryptedDataKey stored for clients that encrypt the text; usually empty
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param id never negative, and the same after an update
  */
 public record ConfigEntry(
-        String text,
+        ChunkedText content,
         String md5,
         String type,
         String encryptedDataKey,
@@ -30,6 +30,32 @@ public record ConfigEntry(
 
     public ConfigEntry {
         tags = List.copyOf(tags);
+    }
+
+    public ConfigEntry(
+            String text,
+            String md5,
+            String type,
+            String encryptedDataKey,
+            String application,
+            long createdMillis,
+            long changedMillis,
+            long writeId,
+            String description,
+            List<String> tags,
+            long id) {
+        this(
+                new ChunkedText(text),
+                md5,
+                type,
+                encryptedDataKey,
+                application,
+                createdMillis,
+                changedMillis,
+                writeId,
+                description,
+                tags,
+                id);
     }
 
     /** An entry as members below {@code FeatureLevel.HISTORY} can store it. */
@@ -56,6 +82,11 @@ public record ConfigEntry(
                 idOf(writeId));
     }
 
+    /** Returns the text. Each call copies a long one, so check the length of {@link #content} before collecting many. */
+    public String text() {
+        return content.join();
+    }
+
     /** Returns the id of the entry that a write creates. */
     public static long idOf(long writeId) {
         return writeId & Long.MAX_VALUE;
@@ -68,7 +99,7 @@ public record ConfigEntry(
 
     /** Compares all but times and ids. */
     public boolean hasContentOf(ConfigEntry other) {
-        return text.equals(other.text)
+        return content.equals(other.content)
                 && type.equals(other.type)
                 && encryptedDataKey.equals(other.encryptedDataKey)
                 && application.equals(other.application)
@@ -79,7 +110,7 @@ public record ConfigEntry(
     /** Returns this content as a write stores it in place of {@code before}. */
     public ConfigEntry written(@Nullable ConfigEntry before, long atMillis, long write) {
         return new ConfigEntry(
-                text,
+                content,
                 md5,
                 type,
                 encryptedDataKey,
@@ -99,10 +130,10 @@ public record ConfigEntry(
 
     /** Returns an equal entry, which holds no text of its own if the other has the same. */
     public ConfigEntry sharingText(@Nullable ConfigEntry other) {
-        return other == null || !text.equals(other.text)
+        return other == null || !content.equals(other.content)
                 ? this
                 : new ConfigEntry(
-                        other.text,
+                        other.content,
                         md5,
                         type,
                         encryptedDataKey,
@@ -119,7 +150,7 @@ public record ConfigEntry(
     public ConfigEntry replacing(ConfigEntry before) {
         ConfigEntry labelled = isPlain() ? before : this;
         return new ConfigEntry(
-                text,
+                content,
                 md5,
                 type,
                 encryptedDataKey,

@@ -19,7 +19,7 @@ public record GrayRelease(GrayRule rule, ConfigEntry entry) {
         return plain == null
                 ? entry
                 : new ConfigEntry(
-                        entry.text(),
+                        entry.content(),
                         entry.md5(),
                         plain.type(),
                         entry.encryptedDataKey(),
