@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
@@ -38,10 +37,10 @@ final class BodyParser {
 
     private static final String WHOLE_NUMBER = "a whole number";
 
-    private static final JsonFactory FACTORY = factory(STRING_MAX);
+    private static final Parsers PARSERS = new Parsers(factory(STRING_MAX));
 
     /** For configuration content, which only the transport's message limit bounds. */
-    private static final JsonFactory LONG_TEXTS = factory(Integer.MAX_VALUE);
+    private static final Parsers LONG_TEXTS = new Parsers(factory(Integer.MAX_VALUE));
 
     private static JsonFactory factory(int stringMax) {
         return JsonFactory.builder()
@@ -72,18 +71,18 @@ final class BodyParser {
         return parse(envelope.array(), envelope.offset(), envelope.length(), reader);
     }
 
-    /** Like {@link #parse}, without the string limit. */
+    /** Like {@link #parse}, for a body with a {@link #content}. */
     static <T> T parseLong(Envelope envelope, Reader<T> reader) throws MalformedBodyException {
         return parse(LONG_TEXTS, envelope.array(), envelope.offset(), envelope.length(), reader);
     }
 
     static <T> T parse(byte[] text, int offset, int length, Reader<T> reader) throws MalformedBodyException {
-        return parse(FACTORY, text, offset, length, reader);
+        return parse(PARSERS, text, offset, length, reader);
     }
 
-    private static <T> T parse(JsonFactory factory, byte[] text, int offset, int length, Reader<T> reader)
+    private static <T> T parse(Parsers parsers, byte[] text, int offset, int length, Reader<T> reader)
             throws MalformedBodyException {
-        try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text, offset, length)) {
+        try (JsonParser parser = parsers.open(text, offset, length)) {
             BodyParser body = new BodyParser(parser);
             try {
                 parser.nextToken();
@@ -159,6 +158,17 @@ final class BodyParser {
 
     @Nullable
     String stringOrNull() throws MalformedBodyException {
+        String value = content();
+        if (value != null && value.length() > STRING_MAX) {
+            throw new MalformedBodyException(
+                    named(value.length() + " characters (expected: at most " + STRING_MAX + ")"));
+        }
+        return value;
+    }
+
+    /** Returns a string that may have any length under {@link #parseLong}; null for null. */
+    @Nullable
+    String content() throws MalformedBodyException {
         return switch (parser.currentToken()) {
             case VALUE_STRING, VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT, VALUE_TRUE, VALUE_FALSE -> parser.getString();
             case VALUE_NULL -> null;

@@ -64,7 +64,7 @@ public final class ConfigBodies {
                     case "group" -> group = body.string();
                     case "tenant" -> tenant = body.string();
                     case "tag" -> tag = body.string();
-                    case "content" -> content = body.stringOrNull();
+                    case "content" -> content = body.content();
                     case "md5" -> md5 = body.stringOrNull();
                     case "casMd5" -> casMd5 = body.string();
                     case "additionMap" -> additions = body.strings();

@@ -305,7 +305,7 @@ public final class ServerDecoder {
                 case "dataId" -> dataId = body.string();
                 case "group" -> configGroup = body.string();
                 case "tenant" -> tenant = body.string();
-                case "content" -> content = body.string();
+                case "content" -> content = Objects.requireNonNullElse(body.content(), "");
                 case "contentType" -> contentType = body.string();
                 case "md5" -> md5 = body.string();
                 case "lastModified" -> lastModified = body.longInteger();

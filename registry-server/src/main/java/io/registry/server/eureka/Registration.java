@@ -7,6 +7,7 @@ import io.registry.api.model.PreservedMetadata;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.core.client.MirrorIds;
+import io.registry.server.core.command.NodeLimits;
 import io.registry.server.eureka.InstanceInfo.DataCenter;
 import io.registry.server.eureka.InstanceInfo.Lease;
 import io.registry.server.eureka.InstanceInfo.Port;
@@ -34,6 +35,9 @@ record Registration(ServiceKey service, Instance instance) {
 
     private static final String USUAL_SID = "na";
 
+    /** Twice what all metadata may have by default, which is where a list of vips is stored. */
+    private static final int VIPS_CHARS_MAX = 2 * Names.METADATA_MAX;
+
     /** What cannot arrive as a segment of a path. */
     private static final Pattern UNROUTABLE = Pattern.compile("^\\.|[/\\\\;\\p{Cntrl}]");
 
@@ -57,6 +61,8 @@ record Registration(ServiceKey service, Instance instance) {
         if (UNROUTABLE.matcher(id).find()) {
             throw refusal("instanceId", id, "no dot at the start, and no / \\ ; or control character");
         }
+        NodeLimits.checkText("instance.vipAddress", info.vipAddress(), VIPS_CHARS_MAX);
+        NodeLimits.checkText("instance.secureVipAddress", info.secureVipAddress(), VIPS_CHARS_MAX);
         String name = serviceName(app, info.vipAddress());
 
         Map<String, String> metadata = new LinkedHashMap<>();

@@ -30,6 +30,9 @@ final class XmlReader extends DefaultHandler {
     /** Far more than the metadata of an instance may hold. */
     private static final int ELEMENTS_MAX = 10_000;
 
+    /** Of one element. No setting allows that much metadata. */
+    private static final int TEXT_MAX = 128 * 1024;
+
     /** The escapes of {@link XmlWriter}. */
     private static final Pattern ESCAPE = Pattern.compile("__|_\\.(\\p{XDigit}{4})");
 
@@ -73,8 +76,9 @@ final class XmlReader extends DefaultHandler {
 
     @Override
     public void startElement(String uri, String localName, String name, Attributes attributes) {
-        if (open.size() > DEPTH_MAX || ++elements > ELEMENTS_MAX) {
-            throw invalid("more than " + DEPTH_MAX + " levels or " + ELEMENTS_MAX + " elements");
+        elements += 1 + attributes.getLength();
+        if (open.size() > DEPTH_MAX || elements > ELEMENTS_MAX) {
+            throw invalid("more than " + DEPTH_MAX + " levels or " + ELEMENTS_MAX + " elements and attributes");
         }
         Element element = new Element(ESCAPE.matcher(name).replaceAll(XmlReader::unescaped));
         String enabled = attributes.getValue("enabled");
@@ -86,6 +90,9 @@ final class XmlReader extends DefaultHandler {
 
     @Override
     public void characters(char[] text, int start, int length) {
+        if (open.element().text().length() + length > TEXT_MAX) {
+            throw invalid("more than " + TEXT_MAX + " characters in an element");
+        }
         open.element().text().append(text, start, length);
     }
 

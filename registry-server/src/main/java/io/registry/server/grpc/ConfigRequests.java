@@ -86,20 +86,23 @@ public final class ConfigRequests {
                 addition(publish, "appName"),
                 addition(publish, "desc"),
                 tags == null ? null : ConfigOperator.tags(tags));
+        // The write may wait, and must not keep the request with all its unknown additions meanwhile.
+        String answerType = publish.answerType();
+        String casMd5 = publish.casMd5();
         return configuration.offload(
                 draft,
+                casMd5,
                 () -> rule == null
                         ? audited(
-                                publish,
+                                answerType,
                                 caller,
                                 key.toString(),
-                                configuration.publish(
-                                        caller.origin(), key, draft, publish.casMd5(), caller.application()))
+                                configuration.publish(caller.origin(), key, draft, casMd5, caller.application()))
                         : audited(
-                                publish,
+                                answerType,
                                 caller,
                                 key + " " + rule.brief(),
-                                configuration.gray().publish(caller.origin(), key, rule, draft, publish.casMd5())));
+                                configuration.gray().publish(caller.origin(), key, rule, draft, casMd5)));
     }
 
     /** Returns null for a blank one: some SDKs send an empty string for what their caller has not named. */
@@ -111,19 +114,18 @@ public final class ConfigRequests {
     CompletionStage<OutboundEnvelope> remove(Caller caller, ConfigRequest.Remove remove) {
         ConfigKey key = key(remove.entry());
         if (remove.tag().isBlank()) {
-            return audited(remove, caller, key.toString(), configuration.remove(caller.origin(), key));
+            return audited(remove.answerType(), caller, key.toString(), configuration.remove(caller.origin(), key));
         }
         var stop = configuration.gray().stopIfPresent(caller.origin(), key, GrayRules.namesOfTag(remove.tag()), "", "");
-        return audited(remove, caller, key + " tag=" + remove.tag().strip(), stop);
+        return audited(remove.answerType(), caller, key + " tag=" + remove.tag().strip(), stop);
     }
 
     private CompletionStage<OutboundEnvelope> audited(
-            ConfigRequest request, Caller caller, String subject, CompletionStage<?> write) {
+            String answerType, Caller caller, String subject, CompletionStage<?> write) {
         Consumer<String> record = detail -> authorizer
                 .audit()
                 .accept(new RegistryEvent.Operated(caller.origin(), caller.requestType(), null, "", 0, detail));
-        return WriteOutcomes.audited(write, subject, record)
-                .thenApply(done -> ConfigAnswers.done(request.answerType()));
+        return WriteOutcomes.audited(write, subject, record).thenApply(done -> ConfigAnswers.done(answerType));
     }
 
     /** Skips invalid entries, names those that the rule denies, and fails only if none remains. */

@@ -9,8 +9,14 @@ import java.lang.reflect.Executable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonFactoryBuilder;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
@@ -34,9 +40,16 @@ import tools.jackson.databind.type.LogicalType;
  */
 final class JsonBody {
 
+    /** A clone of 10,000 entries has eight tokens for each. */
+    private static final JsonFactory PARSERS = parsers(100_000)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    /** An instance has two tokens for each key of its metadata. */
+    private static final JsonFactory LENIENT_PARSERS = parsers(40_000).build();
+
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .annotationIntrospector(new NullableComponents(Nulls.FAIL))
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -56,18 +69,25 @@ final class JsonBody {
 
     private JsonBody() {}
 
+    private static JsonFactoryBuilder parsers(int tokensMax) {
+        return JsonFactory.builder()
+                .streamReadConstraints(
+                        StreamReadConstraints.builder().maxTokenCount(tokensMax).build());
+    }
+
     static <T> T read(byte[] body, Class<T> type) {
-        return read(MAPPER, body, type);
+        return read(PARSERS, MAPPER, body, type);
     }
 
     static <T> T readLeniently(byte[] body, Class<T> type) {
-        return read(LENIENT, body, type);
+        return read(LENIENT_PARSERS, LENIENT, body, type);
     }
 
     /** Jackson's own messages are not passed on: they name classes. */
-    private static <T> T read(JsonMapper mapper, byte[] body, Class<T> type) {
-        try {
-            T value = body.length == 0 ? null : mapper.readValue(body, type);
+    private static <T> T read(JsonFactory parsers, JsonMapper mapper, byte[] body, Class<T> type) {
+        // A factory keeps the names that it has read, so each body gets its own.
+        try (JsonParser parser = parsers.copy().createParser(ObjectReadContext.empty(), body)) {
+            T value = body.length == 0 ? null : mapper.readValue(parser, type);
             if (value == null) {
                 throw invalid("body: absent (expected: JSON)");
             }
@@ -86,6 +106,12 @@ final class JsonBody {
             throw new IllegalStateException(type + " cannot be read from JSON", e);
         } catch (DatabindException | InputCoercionException e) {
             throw invalid(field(e) + ": of the wrong type or range" + position(e) + " (expected: as in openapi.json)");
+        } catch (StreamConstraintsException e) {
+            StreamReadConstraints max = parsers.streamReadConstraints();
+            throw invalid("body: too complex (expected: JSON of at most " + max.getMaxTokenCount() + " tokens and "
+                    + max.getMaxNestingDepth() + " levels, with " + max.getMaxNameLength()
+                    + " characters in a name and "
+                    + max.getMaxNumberLength() + " in a number)");
         } catch (JacksonException e) {
             throw invalid("body: malformed" + position(e) + " (expected: JSON, each field once)");
         }

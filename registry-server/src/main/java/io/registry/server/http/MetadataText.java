@@ -26,9 +26,10 @@ public final class MetadataText {
         if (text == null || text.isBlank()) {
             return Map.of();
         }
-        Map<String, String> metadata = pairs(text);
+        Object json = JsonText.read("metadata", text);
+        Map<String, String> metadata = pairs(text, json);
         if (metadata == null) {
-            throw malformed(text, JsonText.read(text));
+            throw malformed(text, json);
         }
         return checked(metadata);
     }
@@ -73,8 +74,7 @@ public final class MetadataText {
         return metadata;
     }
 
-    private static @Nullable Map<String, String> pairs(String text) {
-        Object json = JsonText.read(text);
+    private static @Nullable Map<String, String> pairs(String text, @Nullable Object json) {
         if (json == null) {
             return Map.of();
         }
@@ -100,7 +100,8 @@ public final class MetadataText {
     private static @Nullable Map<String, String> assignments(String text) {
         Map<String, String> metadata = new LinkedHashMap<>();
         int start = 0;
-        while (start <= text.length()) {
+        for (int count = 1; start <= text.length(); count++) {
+            JsonText.checkCount("metadata", count);
             int comma = text.indexOf(',', start);
             int end = comma < 0 ? text.length() : comma;
             int equals = text.indexOf('=', start);

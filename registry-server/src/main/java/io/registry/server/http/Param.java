@@ -12,11 +12,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parameter, declared once as a constant: the {@link Operation} lists it, and the handler reads it from {@link Params}.
  * It is optional until {@link #required} or {@link #orElse} makes it {@link Given}. A value is trimmed, and a blank one
- * counts as absent. One that is blank only after trimming, such as {@code %00}, is rejected.
+ * counts as absent. One that is blank only after trimming, such as {@code %00}, is rejected. So is one of more than
+ * {@value #LENGTH_MAX} characters, before it is converted, unless the parameter is {@link #large}.
  *
  * <p><b>Threading</b>: immutable.
  */
 public sealed class Param<T> implements Input {
+
+    /** The same as for a string over gRPC. Most parameters have a far lower limit of their own. */
+    public static final int LENGTH_MAX = 64 * 1024;
 
     private enum Blanks {
         ABSENT,
@@ -26,7 +30,13 @@ public sealed class Param<T> implements Input {
 
     /** What is known of a parameter whatever its value is converted to. */
     private record Spec(
-            String name, String description, Class<?> type, List<String> choices, Blanks blanks, boolean header) {}
+            String name,
+            String description,
+            Class<?> type,
+            List<String> choices,
+            Blanks blanks,
+            boolean header,
+            boolean large) {}
 
     private final Spec spec;
     private final Function<String, T> parser;
@@ -37,7 +47,7 @@ public sealed class Param<T> implements Input {
     }
 
     private static <T> Param<T> of(String name, String description, Class<?> type, Function<String, T> parser) {
-        return new Param<>(new Spec(name, description, type, List.of(), Blanks.ABSENT, false), parser);
+        return new Param<>(new Spec(name, description, type, List.of(), Blanks.ABSENT, false, false), parser);
     }
 
     public static Param<String> text(String name, String description) {
@@ -80,7 +90,7 @@ public sealed class Param<T> implements Input {
             String name, String description, Collection<T> values, Function<T, String> spelling) {
         List<T> all = List.copyOf(values);
         List<String> choices = all.stream().map(spelling).toList();
-        return new Param<>(new Spec(name, description, String.class, choices, Blanks.ABSENT, false), text -> {
+        return new Param<>(new Spec(name, description, String.class, choices, Blanks.ABSENT, false, false), text -> {
             int at = choices.indexOf(text);
             if (at < 0) {
                 throw Params.refusal(name, text, "one of " + String.join(", ", choices));
@@ -117,22 +127,27 @@ public sealed class Param<T> implements Input {
 
     /** Reads a blank value as the empty text. */
     public final Param<T> orBlank() {
-        return with(Blanks.EMPTY, spec.header());
+        return with(Blanks.EMPTY, spec.header(), spec.large());
     }
 
     /** Reads the value as it was sent, as a password or a file's content needs it. */
     public final Param<T> untrimmed() {
-        return with(Blanks.KEPT, spec.header());
+        return with(Blanks.KEPT, spec.header(), spec.large());
     }
 
     /** Makes this a header, which {@link HttpCall#header(Param)} reads. */
     public final Param<T> inHeader() {
-        return with(spec.blanks(), true);
+        return with(spec.blanks(), true, spec.large());
     }
 
-    private Param<T> with(Blanks blanks, boolean header) {
+    /** Lets the value fill the request's body. Whatever splits or parses it must limit the number of its elements. */
+    public final Param<T> large() {
+        return with(spec.blanks(), spec.header(), true);
+    }
+
+    private Param<T> with(Blanks blanks, boolean header, boolean large) {
         return new Param<>(
-                new Spec(spec.name(), spec.description(), spec.type(), spec.choices(), blanks, header), parser);
+                new Spec(spec.name(), spec.description(), spec.type(), spec.choices(), blanks, header, large), parser);
     }
 
     /** Rejects a call without this parameter, in the words of the route's dialect. */
@@ -181,6 +196,10 @@ public sealed class Param<T> implements Input {
         return spec.header();
     }
 
+    public final boolean isLarge() {
+        return spec.large();
+    }
+
     boolean isArgument() {
         return false;
     }
@@ -192,7 +211,14 @@ public sealed class Param<T> implements Input {
 
     /** Converts a text that did not come as a parameter of its own, or rejects it. */
     public final T valueOf(String text) {
+        checkLength(text);
         return parser.apply(text);
+    }
+
+    private void checkLength(String text) {
+        if (text.length() > LENGTH_MAX && !spec.large()) {
+            throw refusal(text.length() + " characters", "at most " + LENGTH_MAX);
+        }
     }
 
     /** Returns the value of a text as it was sent, or null if it counts as absent. */
@@ -200,6 +226,7 @@ public sealed class Param<T> implements Input {
         if (sent == null) {
             return null;
         }
+        checkLength(sent);
         if (spec.blanks() == Blanks.KEPT) {
             return parser.apply(sent);
         }

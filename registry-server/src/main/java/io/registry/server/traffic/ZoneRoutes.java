@@ -20,10 +20,14 @@ import java.util.stream.Stream;
 /** {@code /v3/admin/ns/zone}: names networks. Not in Nacos. */
 final class ZoneRoutes {
 
+    /** Enough for all networks that a zone may have, in their longest spelling. */
+    private static final int NETWORKS_CHARS_MAX = 16_384;
+
     private static final Param.Given<String> NAME =
             Param.text("name", "The zone.").required();
     private static final Param.Given<List<String>> NETWORKS = Param.text(
                     "networks", "All its networks, separated by commas, such as 10.1.0.0/16,fd00:1::/32.")
+            .where(text -> text.length() <= NETWORKS_CHARS_MAX, "at most " + NETWORKS_CHARS_MAX + " characters")
             .map(text ->
                     Stream.of(text.split(",", -1)).map(String::strip).distinct().toList())
             .required();

@@ -18,10 +18,10 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,9 +163,21 @@ public final class ConfigOperator {
     }
 
     /** Runs a publication for a caller that must not block, since the check of its text may. */
-    public <T> CompletionStage<T> offload(Draft draft, Supplier<CompletionStage<T>> publication) {
-        String text = draft.text();
-        return textCheck.offload(text == null ? 0 : text.length(), publication);
+    public <T> CompletionStage<T> offload(Draft draft, String expectedMd5, Supplier<CompletionStage<T>> publication) {
+        // What the caller sent is not validated yet, so any part of it may be long.
+        int chars = Stream.concat(
+                        Stream.of(
+                                draft.text(),
+                                draft.type(),
+                                draft.encryptedDataKey(),
+                                draft.application(),
+                                draft.description(),
+                                expectedMd5),
+                        Stream.ofNullable(draft.tags()).flatMap(List::stream))
+                .filter(Objects::nonNull)
+                .mapToInt(String::length)
+                .sum();
+        return textCheck.offload(chars, publication);
     }
 
     public Encryption encryption() {
@@ -438,12 +451,9 @@ public final class ConfigOperator {
         return Drafts.md5(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Splits tags as clients send them, separated by commas. */
+    /** Splits tags as clients send them, separated by commas. Throws {@link RegistryException} for far too many. */
     public static List<String> tags(String list) {
-        return Arrays.stream(list.split(","))
-                .map(String::strip)
-                .filter(tag -> !tag.isEmpty())
-                .toList();
+        return Drafts.splitTags(list);
     }
 
     /** Removes an entry if it exists. */

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +27,9 @@ record Drafts(PersistentStore store, int textBytesMax) {
     private static final int ADDITION_MAX = 1_024;
     private static final int TAGS_MAX = 32;
     private static final int TAG_MAX = 128;
+
+    /** Leaves room for blank and repeated tags, which are dropped. */
+    private static final int SENT_TAGS_MAX = 8 * TAGS_MAX;
 
     /** A text must fit into the 10 MB message that a gRPC client accepts, or that client would query it without pause. */
     private static final int JSON_BYTES_MAX = (10 << 20) - (8 << 10);
@@ -97,6 +101,18 @@ record Drafts(PersistentStore store, int textBytesMax) {
 
     static @Nullable String description(@Nullable String description) {
         return description == null ? null : bounded("desc", description, ADDITION_MAX);
+    }
+
+    static List<String> splitTags(String list) {
+        String[] sent = list.split(",", SENT_TAGS_MAX + 1);
+        if (sent.length > SENT_TAGS_MAX) {
+            throw invalid("config_tags", "more than " + SENT_TAGS_MAX + " tags", "at most " + TAGS_MAX);
+        }
+        return Arrays.stream(sent)
+                .map(String::strip)
+                .filter(tag -> !tag.isEmpty())
+                .distinct()
+                .toList();
     }
 
     static @Nullable List<String> tags(@Nullable List<String> tags) {

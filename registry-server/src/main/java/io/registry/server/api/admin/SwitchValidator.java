@@ -52,7 +52,7 @@ final class SwitchValidator {
             case "httpHealthParams", "tcpHealthParams" -> healthParams(entry, value, true);
             case "mysqlHealthParams" -> healthParams(entry, value, false);
             case Switches.LIMITED_URLS -> limits(value);
-            case Switches.OVERRIDDEN_SERVER_STATUS, "masters" -> text(entry, value);
+            case Switches.OVERRIDDEN_SERVER_STATUS, "masters" -> new Setting(entry, bounded(entry, value));
             default -> null;
         };
     }
@@ -114,7 +114,7 @@ final class SwitchValidator {
     }
 
     private static Setting healthParams(String entry, String value, boolean bounded) {
-        Map<String, @Nullable Object> json = JsonText.object(value);
+        Map<String, @Nullable Object> json = JsonText.object(entry, bounded(entry, value));
         if (json == null) {
             throw refused("json param invalid.");
         }
@@ -147,7 +147,7 @@ final class SwitchValidator {
         if (value.isEmpty()) {
             return new Setting(Switches.LIMITED_URLS, "");
         }
-        for (String limit : value.split(",", -1)) {
+        for (String limit : bounded(Switches.LIMITED_URLS, value).split(",", -1)) {
             int colon = limit.lastIndexOf(':');
             if (colon < 0) {
                 throw refused("invalid input for limited urls");
@@ -160,14 +160,14 @@ final class SwitchValidator {
                 throw refused("illegal normal status code: " + status);
             }
         }
-        return text(Switches.LIMITED_URLS, value);
+        return new Setting(Switches.LIMITED_URLS, value);
     }
 
-    private static Setting text(String entry, String value) {
+    private static String bounded(String entry, String value) {
         if (value.length() > TEXT_MAX) {
             throw refused(entry + ": " + value.length() + " characters (expected: at most " + TEXT_MAX + ")");
         }
-        return new Setting(entry, value);
+        return value;
     }
 
     private static RegistryException refused(String text) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigCalls {
 
     static final Param<String> CONTENT =
-            Param.text("content", "The text of the entry.").untrimmed();
+            Param.text("content", "The text of the entry.").untrimmed().large();
     static final Param<String> TAG = Param.text("tag", "Reads, publishes or removes the gray release of this tag.");
     static final Param.Given<String> MESSAGE = Param.text(
                     "message", "The reason for the change, in up to 1,024 characters. The history shows it.")

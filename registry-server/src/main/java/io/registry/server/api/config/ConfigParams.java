@@ -55,8 +55,9 @@ final class ConfigParams {
 
     static final int IDS_MAX = 10_000;
 
-    private static final Param<String> ID_LIST =
-            Param.text("ids", "The ids of up to 10,000 entries as lists show them, separated by commas.");
+    private static final Param<String> ID_LIST = Param.text(
+                    "ids", "The ids of up to 10,000 entries as lists show them, separated by commas.")
+            .large();
 
     /** The parameter may also be repeated. Empty if it is absent. */
     static final ParamGroup<Set<Long>> IDS = ParamGroup.of(

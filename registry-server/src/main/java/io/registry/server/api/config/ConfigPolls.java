@@ -53,7 +53,8 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     private static final Param<String> LISTENED = Param.text(
                     "Listening-Configs",
                     "Up to 10,000 entries, each ended by U+0001: data id, group, MD5 and optionally namespace, separated by U+0002.")
-            .untrimmed();
+            .untrimmed()
+            .large();
     private static final Param<String> TIMEOUT = Param.text(
                     "Long-Pulling-Timeout",
                     "The client's timeout in milliseconds. The poll ends 500 ms earlier, but waits between 10 s and 60 s.")
@@ -174,29 +175,37 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                 .returnsFile("application/json");
     }
 
-    private static List<WatchedEntry> watched(HttpCall call) {
-        String text = call.params().get(LISTENED);
+    private static List<WatchedEntry> watched(@Nullable String text) {
         if (text == null || text.isEmpty()) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    "invalid probeModify: " + LISTENED.name() + ": missing (expected: entries)");
+            throw malformed("missing", "entries");
+        }
+        // The end of the last line is followed by an empty one.
+        String[] lines = decoded(text).split(String.valueOf(LINE), ENTRIES_MAX + 1);
+        if (lines.length > ENTRIES_MAX && !lines[ENTRIES_MAX].isEmpty()) {
+            throw malformed("too many lines", "at most " + ENTRIES_MAX);
         }
         List<WatchedEntry> watched = new ArrayList<>();
-        for (String line : decoded(text).split(String.valueOf(LINE), -1)) {
+        for (String line : lines) {
             if (line.isEmpty()) {
                 continue;
             }
-            String[] fields = line.split(String.valueOf(FIELD), -1);
-            if (fields.length < 3 || fields.length > 4 || watched.size() >= ENTRIES_MAX) {
-                throw new RegistryException(
-                        ErrorCode.INVALID_PARAMETER,
-                        "invalid probeModify: " + LISTENED.name() + ": " + fields.length + " fields in line "
-                                + (watched.size() + 1) + " (expected: 3 or 4, in at most " + ENTRIES_MAX + " lines)");
+            long count = 1 + line.chars().filter(c -> c == FIELD).count();
+            if (count < 3 || count > 4) {
+                throw malformed(
+                        count + " fields in line " + (watched.size() + 1),
+                        "3 or 4, in at most " + ENTRIES_MAX + " lines");
             }
+            String[] fields = line.split(String.valueOf(FIELD), -1);
             String tenant = fields.length == 4 ? fields[3] : "";
             watched.add(new WatchedEntry(new ConfigKey(tenant, fields[1], fields[0]), tenant, fields[2]));
         }
         return watched;
+    }
+
+    private static RegistryException malformed(String what, String expected) {
+        return new RegistryException(
+                ErrorCode.INVALID_PARAMETER,
+                "invalid probeModify: " + LISTENED.name() + ": " + what + " (expected: " + expected + ")");
     }
 
     /** Some clients encode it twice. */
@@ -256,7 +265,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         List<WatchedEntry> admitted = new ArrayList<>();
         RegistryException invalid = null;
         String denial = null;
-        for (WatchedEntry each : watched(call)) {
+        for (WatchedEntry each : watched(call.params().get(LISTENED))) {
             try {
                 ConfigKey key = ConfigNames.key(
                         each.tenant(), each.key().group(), each.key().dataId());

@@ -122,7 +122,9 @@ record EntryFilter(
     }
 
     private static Param<String> position(String name, String description) {
-        return Param.text(name, description).where(text -> text.contains("/"), "group/dataId");
+        return Param.text(name, description)
+                .where(text -> text.length() <= PATTERN_MAX, "at most " + PATTERN_MAX + " characters")
+                .where(text -> text.contains("/"), "group/dataId");
     }
 
     private static int compare(ConfigKey key, String position) {

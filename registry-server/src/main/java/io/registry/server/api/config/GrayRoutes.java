@@ -34,7 +34,8 @@ final class GrayRoutes {
 
     private static final Param.Given<String> NAME = GrayParams.NAME.required();
     private static final Param<String> CONTENT = Param.text("content", "The text. Absent, that of the release stays.")
-            .untrimmed();
+            .untrimmed()
+            .large();
     private static final Param.Given<String> GRAY_MD5 = Param.text(
                     "grayMd5",
                     "Promotes the release only if its text has this MD5. With it, a repeated call succeeds too.")

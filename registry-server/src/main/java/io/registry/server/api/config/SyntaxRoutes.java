@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyntaxRoutes {
     private static final Param.Given<String> CONTENT =
-            Param.text("content", "The text to check.").untrimmed().required();
+            Param.text("content", "The text to check.").untrimmed().large().required();
     private static final Param.Given<String> TYPE = Param.text("type", "The format: yaml, json, properties or xml.")
             .where(type -> ConfigOperator.type(type) != null, "yaml, json, properties or xml")
             .orElse("");

@@ -33,7 +33,7 @@ record BeatText(
      * @throws RejectedRequest if address, port or cluster are malformed
      */
     static BeatText parse(String text) {
-        Map<String, @Nullable Object> beat = JsonText.object(text);
+        Map<String, @Nullable Object> beat = JsonText.object("beat", text);
         if (beat == null) {
             throw Params.refusal("beat", text, "a JSON object");
         }

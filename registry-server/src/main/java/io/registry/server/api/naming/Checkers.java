@@ -25,6 +25,7 @@ final class Checkers {
                     "healthChecker",
                     "A JSON object with the type TCP, HTTP or NONE, in upper case. HTTP takes path, headers (a:b|c:d)"
                             + " and expectedResponseCode.")
+            .large()
             .map(Checkers::parse)
             .required();
 
@@ -52,7 +53,7 @@ final class Checkers {
      * @throws RegistryException if the text is not a JSON object
      */
     static HealthCheck parse(String text) {
-        Map<String, @Nullable Object> json = JsonText.object(text);
+        Map<String, @Nullable Object> json = JsonText.object("healthChecker", text);
         if (json == null) {
             throw new RegistryException(ErrorCode.INVALID_PARAMETER, "json param invalid.");
         }

@@ -22,6 +22,7 @@ final class HeartbeatApi {
     private static final Param<BeatText> BEAT = Param.text(
                     "beat",
                     "A JSON object with ip, port, cluster, weight and metadata, which registers an unknown instance.")
+            .large()
             .map(BeatText::parse);
 
     /** Describes the response. */

@@ -24,6 +24,7 @@ final class InstanceParams {
     static final Param<Boolean> ENABLED = Param.bool("enabled", "Whether consumers get the instance.");
     static final Param<Map<String, String>> METADATA = Param.text(
                     "metadata", "A JSON object of texts, or key=text,key=text.")
+            .large()
             .map(MetadataText::parse);
 
     static final Param.Given<String> IP = OPTIONAL_IP.required();

@@ -32,6 +32,7 @@ final class MetadataBatch {
                     "instances",
                     "A JSON array of at most " + INSTANCES_MAX
                             + " objects with ip, port and clusterName; without it, all.")
+            .large()
             .map(MetadataBatch::parse)
             .orElse(List.of());
     private static final Param.Given<Map<String, String>> METADATA = InstanceParams.METADATA.required();
@@ -81,7 +82,7 @@ final class MetadataBatch {
     }
 
     private static List<InstanceKey> parse(String text) {
-        if (!(JsonText.read(text) instanceof List<?> items)) {
+        if (!(JsonText.read("instances", text) instanceof List<?> items)) {
             throw malformed(text);
         }
         if (items.size() > INSTANCES_MAX) {

@@ -19,6 +19,7 @@ final class Selectors {
 
     static final Param.Given<Selector> PARAM = Param.text(
                     "selector", "A JSON object with the type none or label, and for label an expression.")
+            .large()
             .map(Selectors::parse)
             .orElse(Selector.NONE);
 
@@ -37,7 +38,7 @@ final class Selectors {
      * @throws RegistryException with {@link ErrorCode#SELECTOR} if it is of no known type
      */
     static Selector parse(String text) {
-        Map<String, @Nullable Object> json = JsonText.object(text);
+        Map<String, @Nullable Object> json = JsonText.object("selector", text);
         String type = json == null ? null : JsonText.scalar(json, "type");
         if (json == null || type == null || !Selector.TYPES.contains(type)) {
             throw new RegistryException(ErrorCode.SELECTOR, "not match any type of selector!");

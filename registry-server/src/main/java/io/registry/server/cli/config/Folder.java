@@ -22,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The files {@code GROUP/dataId} of a directory, with the details that the metadata of an export gives them. */
@@ -163,9 +162,7 @@ final class Folder {
         details.replaceAll((name, value) -> value.trim());
         details.computeIfPresent("type", (name, type) -> ConfigOperator.type(type));
         details.computeIfPresent("appName", (name, application) -> UntrustedText.sanitize(application));
-        details.computeIfPresent(
-                "configTags",
-                (name, tags) -> ConfigOperator.tags(tags).stream().distinct().collect(Collectors.joining(",")));
+        details.computeIfPresent("configTags", (name, tags) -> String.join(",", ConfigOperator.tags(tags)));
         return details;
     }
 }

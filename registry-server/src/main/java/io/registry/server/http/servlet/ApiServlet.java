@@ -308,6 +308,8 @@ public final class ApiServlet extends HttpServlet {
         } catch (RuntimeException e) {
             log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
             return dialect.error(ErrorCode.INTERNAL, "server error");
+        } finally {
+            exchange.forgetBody();
         }
     }
 
@@ -439,9 +441,13 @@ public final class ApiServlet extends HttpServlet {
                             method(), path, params(body), request::getHeader, ForwardedFor.addressOf(request))
                     .on(route);
             byte[] content = hasForm ? file : body;
-            // A long poll keeps its exchange until it ends.
-            file = NO_BODY;
             return content.length == 0 ? call : call.with(content);
+        }
+
+        /** The exchange stays while a poll waits or a response is unread, and no budget counts its body by then. */
+        void forgetBody() {
+            params = null;
+            file = NO_BODY;
         }
 
         Dialect dialect() {

@@ -125,7 +125,7 @@ class ApiServletTest {
     record Order(String item) {}
 
     private static Routes routes() {
-        Param.Given<String> a = Param.text("a", "Echoed.").orElse("-");
+        Param.Given<String> a = Param.text("a", "Echoed.").large().orElse("-");
         Param<String> name = Param.text("name", "Echoed.");
         Operation echo = of(call ->
                         Response.text(200, call.method() + " " + call.params().get(a)))
