@@ -7,6 +7,8 @@ import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.FileSearch;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -61,8 +63,11 @@ class SdkColdStartIT {
             try (ConfigService earlier =
                     Application.client(server.address(), cache).buildConfig()) {
                 earlier.getConfig(ENTRY);
+                Await.until(
+                        "a copy",
+                        Duration.ofSeconds(30),
+                        () -> !FileSearch.holding("edition=1", cache).isEmpty());
             }
-            assertThat(cache).isDirectoryRecursivelyContaining("glob:**" + ENTRY + "*");
             publish(server, "edition=2");
 
             throttleUntilExit(new ProcessBuilder(
