@@ -1,15 +1,22 @@
 package io.registry.spring;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
+import org.springframework.cloud.client.loadbalancer.Response;
+import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.NoopServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerEnvironmentPropertyUtils;
 import org.springframework.cloud.loadbalancer.support.SimpleObjectProvider;
 import org.springframework.core.env.Environment;
 import reactor.core.publisher.Flux;
@@ -27,14 +34,23 @@ final class WeightedBalancer extends RoundRobinLoadBalancer {
 
     WeightedBalancer(ObjectProvider<ServiceInstanceListSupplier> instances, Environment environment) {
         super(
-                new SimpleObjectProvider<>(new Draw(instances.getIfAvailable(NoopServiceInstanceListSupplier::new))),
+                new SimpleObjectProvider<>(
+                        new Draw(instances.getIfAvailable(NoopServiceInstanceListSupplier::new), environment)),
                 environment.getRequiredProperty(LoadBalancerClientFactory.PROPERTY_NAME));
     }
 
     private static final class Draw extends DelegatingServiceInstanceListSupplier {
 
-        Draw(ServiceInstanceListSupplier instances) {
+        /** {@code ServerWebExchangeUtils.GATEWAY_LOADBALANCER_RESPONSE_ATTR}; the starter does not depend on the gateway. */
+        private static final String GATEWAY_CHOICE =
+                "org.springframework.cloud.gateway.support.ServerWebExchangeUtils.gatewayLoadBalancerResponse";
+
+        private final boolean avoidPrevious;
+
+        Draw(ServiceInstanceListSupplier instances, Environment environment) {
             super(instances);
+            avoidPrevious = LoadBalancerEnvironmentPropertyUtils.trueOrMissingForClientOrDefault(
+                    environment, "retry.avoid-previous-instance");
         }
 
         @Override
@@ -45,7 +61,31 @@ final class WeightedBalancer extends RoundRobinLoadBalancer {
         @Override
         @SuppressWarnings("rawtypes") // Spring Cloud's signature
         public Flux<List<ServiceInstance>> get(Request request) {
-            return getDelegate().get(request).map(Draw::among);
+            ServiceInstance failed = avoidPrevious && request != null ? previous(request.getContext()) : null;
+            return getDelegate().get(request).map(all -> among(failed == null ? all : without(failed, all)));
+        }
+
+        /** Returns the instance of the last attempt if this is a retry, else null. */
+        private static @Nullable ServiceInstance previous(@Nullable Object context) {
+            if (context instanceof RetryableRequestContext retry) {
+                return retry.getPreviousServiceInstance();
+            }
+            RequestData call = context instanceof RequestDataContext data ? data.getClientRequest() : null;
+            Map<String, Object> attributes = call == null ? null : call.getAttributes();
+            return attributes != null
+                            && attributes.get(GATEWAY_CHOICE) instanceof Response<?> choice
+                            && choice.getServer() instanceof ServiceInstance instance
+                    ? instance
+                    : null;
+        }
+
+        /** Spring's own filter misses the gateway's retries, and an instance whose weight has changed since. */
+        private static List<ServiceInstance> without(ServiceInstance failed, List<ServiceInstance> all) {
+            List<ServiceInstance> others = all.stream()
+                    .filter(each -> each.getPort() != failed.getPort()
+                            || !each.getHost().equals(failed.getHost()))
+                    .toList();
+            return others.isEmpty() ? all : others;
         }
 
         /** Returns all instances if their weights are equal, and else one. */

@@ -15,8 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
+import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.client.loadbalancer.RequestDataContext;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
+import org.springframework.cloud.gateway.support.ServerWebExchangeUtils;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration;
@@ -25,6 +29,7 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.mock.http.server.reactive.MockServerHttpRequest;
 import reactor.core.publisher.Mono;
 
 /** Which instances Spring Cloud LoadBalancer chooses. The port of each is its place in the list, from 1. */
@@ -126,9 +131,29 @@ class BalancingTest {
                 choices(context, "stock", new DefaultRequest<>()).findFirst().orElseThrow();
 
         assertThat(failed.getPort()).isEqualTo(1);
+        // As in a warm-up.
+        weigh(9_000, 0.000_001);
         assertThat(choices(context, "stock", new DefaultRequest<>(new RetryableRequestContext(failed)))
                         .limit(20))
                 .allMatch(chosen -> chosen.getPort() == 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRetryOfTheGatewayAvoidsItTooUnlessThatIsTurnedOff(boolean avoid) {
+        weigh(10_000, 0.000_001);
+        ConfigurableApplicationContext context =
+                start("spring.cloud.loadbalancer.retry.avoid-previous-instance=" + avoid);
+        ServiceInstance failed =
+                choices(context, "stock", new DefaultRequest<>()).findFirst().orElseThrow();
+        Request<?> retry = new DefaultRequest<>(new RequestDataContext(new RequestData(
+                MockServerHttpRequest.get("/").build(),
+                Map.of(ServerWebExchangeUtils.GATEWAY_LOADBALANCER_RESPONSE_ATTR, new DefaultResponse(failed)))));
+
+        assertThat(choices(context, "stock", retry).limit(20)).allMatch(chosen -> chosen.getPort() == (avoid ? 2 : 1));
+
+        list(instance(1, 1, "east"));
+        assertThat(choices(context, "stock", retry).limit(1)).allMatch(chosen -> chosen.getPort() == 1);
     }
 
     @Test
