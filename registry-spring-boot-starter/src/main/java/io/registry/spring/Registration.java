@@ -5,6 +5,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.Departure;
 import io.registry.api.model.Instance;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
@@ -12,29 +13,45 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Registers the application after its web server starts, and deregisters it before the web server stops, so that
- * consumers never call a closed port.
+ * consumers never call a closed port. With {@code follow-readiness}, it is registered only while it is also ready.
  *
  * <p>It uses the default {@link SmartLifecycle} phase: last to start, first to stop.
  *
- * <p><b>Threading</b>: any thread. Starts, stops and status changes run one at a time.
+ * <p><b>Threading</b>: any thread. Starts, stops and changes of status or readiness run one at a time.
  */
-public final class Registration implements SmartLifecycle {
+public final class Registration
+        implements SmartLifecycle, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
+    /** An application that is listed for this long before it is ready gets a warning. */
+    private static final Duration NOTICEABLY_EARLY = Duration.ofSeconds(1);
+
     private final NamingService naming;
     private final RegistrationProperties settings;
+    private final boolean followReadiness;
     private final WebServers webServers;
     private final Consumer<Map<String, String>> customizer;
     private final String service;
     private final String group;
     private final String servers;
     private final ReentrantLock lock = new ReentrantLock();
-    private volatile @Nullable Instance registered;
+
+    /** Set from a start to the next stop. */
+    private volatile @Nullable Instance own;
+
+    /** When the instance was first registered after the last start; null before that. */
+    private @Nullable Long joinedNanos;
+
+    private volatile ReadinessState readiness = ReadinessState.REFUSING_TRAFFIC;
+    private boolean wasReady;
 
     /**
      * Creates the registration.
@@ -45,6 +62,7 @@ public final class Registration implements SmartLifecycle {
     Registration(
             NamingService naming,
             RegistrationProperties settings,
+            boolean followReadiness,
             WebServers webServers,
             Consumer<Map<String, String>> customizer,
             String service,
@@ -52,6 +70,7 @@ public final class Registration implements SmartLifecycle {
             String servers) {
         this.naming = naming;
         this.settings = settings;
+        this.followReadiness = followReadiness;
         this.webServers = webServers;
         this.customizer = customizer;
         this.service = service;
@@ -63,21 +82,26 @@ public final class Registration implements SmartLifecycle {
         return service;
     }
 
-    /** Returns the instance that is registered, or that the client still tries to register; else null. */
+    /** Returns the instance that is registered, or that waits for the registry or for readiness; else null. */
     public @Nullable Instance instance() {
-        return registered;
+        return own;
+    }
+
+    /** Returns whether the application is kept out of the registry because it is not ready. */
+    boolean awaitsReadiness() {
+        return followReadiness && readiness != ReadinessState.ACCEPTING_TRAFFIC;
     }
 
     @Override
     public void start() {
         exclusively(() -> {
-            if (registered == null) {
-                join();
+            if (own == null) {
+                begin();
             }
         });
     }
 
-    private void join() {
+    private void begin() {
         int port = settings.port() > 0 ? settings.port() : webServers.port();
         if (port <= 0) {
             log.info("not registered: there is no web server, and registry.registration.port is not set");
@@ -94,6 +118,15 @@ public final class Registration implements SmartLifecycle {
                 .weight(settings.weight())
                 .metadata(metadata)
                 .build();
+        if (awaitsReadiness()) {
+            log.info("waiting for readiness: service={} group={} address={}", service, group, instance.address());
+        } else {
+            join(instance);
+        }
+        own = instance;
+    }
+
+    private void join(Instance instance) {
         try {
             register(instance);
             log.info("registered: service={} group={} address={}", service, group, instance.address());
@@ -108,7 +141,55 @@ public final class Registration implements SmartLifecycle {
                     instance.address(),
                     e.getMessage());
         }
-        registered = instance;
+        joinedNanos = System.nanoTime();
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        exclusively(() -> {
+            boolean waited = awaitsReadiness();
+            readiness = event.getState();
+            if (readiness == ReadinessState.ACCEPTING_TRAFFIC && !wasReady) {
+                wasReady = true;
+                warnIfListedEarly();
+            }
+            Instance instance = own;
+            if (instance != null && waited != awaitsReadiness()) {
+                follow(instance);
+            }
+        });
+    }
+
+    /** Events on an application's own executor could overtake each other. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    /** Only the first registration waits for the registry, so that its rejection fails the start. */
+    private void follow(Instance instance) {
+        if (awaitsReadiness()) {
+            log.info("not ready, deregistering: service={}", service);
+            Stages.logRejection("deregistration", service, AsyncCalls.deregister(naming, service, group, instance));
+        } else if (joinedNanos == null) {
+            join(instance);
+        } else {
+            log.info("ready again, registering: service={}", service);
+            // After a timeout, the client retries even a rejected registration, and reports it in its status.
+            Stages.logRejection(
+                    "registration", service, AsyncCalls.register(naming, service, group, instance, Duration.ZERO));
+        }
+    }
+
+    private void warnIfListedEarly() {
+        Duration early = Duration.ofNanos(joinedNanos == null ? 0 : System.nanoTime() - joinedNanos);
+        if (early.compareTo(NOTICEABLY_EARLY) >= 0) {
+            log.warn(
+                    "{} was registered {} ms before it was ready; to get no calls until then, set"
+                            + " registry.registration.follow-readiness=true",
+                    service,
+                    early.toMillis());
+        }
     }
 
     /** Waits for the response, but only briefly if no server is connected. */
@@ -151,13 +232,15 @@ public final class Registration implements SmartLifecycle {
     /** Shows the instance to consumers or hides it, until the next start. In an outage it takes effect later. */
     void setEnabled(boolean enabled) {
         exclusively(() -> {
-            Instance before = registered;
+            Instance before = own;
             if (before == null) {
                 throw new IllegalStateException("the application is not registered");
             }
             Instance after = before.with(before.weight(), enabled, before.metadata());
-            Stages.awaitUnlessRetried("status change", AsyncCalls.register(naming, service, group, after));
-            registered = after;
+            if (!awaitsReadiness()) {
+                Stages.awaitUnlessRetried("status change", AsyncCalls.register(naming, service, group, after));
+            }
+            own = after;
         });
     }
 
@@ -167,11 +250,13 @@ public final class Registration implements SmartLifecycle {
     }
 
     private void leave() {
-        Instance leaving = registered;
-        registered = null;
-        if (leaving == null) {
+        Instance leaving = own;
+        own = null;
+        if (leaving == null || joinedNanos == null) {
             return;
         }
+        joinedNanos = null;
+        // Even if it is no longer ready: Spring Boot ends the readiness only a moment before the stop.
         try {
             Departure departure = naming.deregisterAndAwait(service, group, leaving, settings.leaveTimeout());
             if (departure.certain() && !departure.complete()) {
@@ -181,15 +266,13 @@ public final class Registration implements SmartLifecycle {
                         departure.subscribers(),
                         departure.missing());
             }
-            if (departure.subscribers() > 0) {
-                linger();
-            }
         } catch (RegistryException e) {
             log.warn("deregistration failed, relying on the disconnect: cause={}", e.getMessage());
         }
+        linger();
     }
 
-    /** A consumer may have selected this instance just before it received the deregistration. */
+    /** A consumer may poll, or may have selected this instance just before it received the deregistration. */
     private void linger() {
         try {
             Thread.sleep(settings.linger().toMillis());
@@ -209,6 +292,6 @@ public final class Registration implements SmartLifecycle {
 
     @Override
     public boolean isRunning() {
-        return registered != null;
+        return own != null;
     }
 }

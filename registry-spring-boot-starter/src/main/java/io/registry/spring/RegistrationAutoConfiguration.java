@@ -19,13 +19,14 @@ import org.springframework.core.env.Environment;
             "spring.cloud.service-registry.auto-registration.enabled"
         },
         matchIfMissing = true)
-@EnableConfigurationProperties(RegistrationProperties.class)
+@EnableConfigurationProperties({RegistrationProperties.class, ReadinessProperties.class})
 public class RegistrationAutoConfiguration {
 
     @Bean
     Registration registryRegistration(
             NamingService naming,
             RegistrationProperties settings,
+            ReadinessProperties readiness,
             RegistryClientProperties client,
             ClientSettings clientSettings,
             ObjectProvider<InstanceMetadataCustomizer> customizers,
@@ -33,6 +34,7 @@ public class RegistrationAutoConfiguration {
         return new Registration(
                 naming,
                 settings,
+                readiness.followReadiness(),
                 new WebServers(environment),
                 metadata -> {
                     // Here too, so that the beans show what is registered.

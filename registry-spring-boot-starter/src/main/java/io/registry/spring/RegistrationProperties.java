@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param weight Weight, 0 to 10,000.
  * @param metadata Metadata for consumers.
  * @param leaveTimeout How long shutdown waits for consumers to acknowledge the deregistration, capped at 60 s.
- * @param linger How long the port then stays open for consumers that had already selected this instance.
+ * @param linger How long the port then stays open, for consumers that poll or had already selected this instance.
  */
 @ConfigurationProperties("registry.registration")
 public record RegistrationProperties(

@@ -107,7 +107,8 @@ final class RegistryServiceRegistry
         Registration application = own(registration);
         if (application != null) {
             Instance instance = application.instance();
-            return (T) (instance == null ? UNKNOWN : instance.enabled() ? UP : ownStatus);
+            return (T)
+                    (instance == null || application.awaitsReadiness() ? UNKNOWN : instance.enabled() ? UP : ownStatus);
         }
         Entry other = others.get(Key.of(registration));
         return (T) (other == null ? UNKNOWN : other.status());

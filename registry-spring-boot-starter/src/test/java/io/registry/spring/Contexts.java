@@ -49,7 +49,8 @@ final class Contexts implements AfterEachCallback {
 
     /** Starts a context with settings of the form {@code name=value}. */
     ConfigurableApplicationContext start(Consumer<AnnotationConfigApplicationContext> setup, String... settings) {
-        Map<String, Object> all = new LinkedHashMap<>(Map.of("spring.application.name", "orders"));
+        Map<String, Object> all =
+                new LinkedHashMap<>(Map.of("spring.application.name", "orders", "registry.registration.linger", "0s"));
         for (String setting : settings) {
             int at = setting.indexOf('=');
             all.put(setting.substring(0, at), setting.substring(at + 1));
