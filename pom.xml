@@ -75,6 +75,7 @@
     <spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
     <spring-cloud-openfeign.version>5.0.4</spring-cloud-openfeign.version>
+    <spring-retry.version>2.0.13</spring-retry.version>
     <spring-boot-admin.version>4.1.2</spring-boot-admin.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.oldest-version>1.63.0</grpc.oldest-version>
@@ -203,6 +204,11 @@
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-starter-openfeign</artifactId>
         <version>${spring-cloud-openfeign.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.retry</groupId>
+        <artifactId>spring-retry</artifactId>
+        <version>${spring-retry.version}</version>
       </dependency>
       <dependency>
         <groupId>de.codecentric</groupId>

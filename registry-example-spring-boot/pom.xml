@@ -34,6 +34,16 @@
       <artifactId>spring-cloud-loadbalancer</artifactId>
     </dependency>
     <dependency>
+      <!-- Gives RestClient the timeouts of spring.http.clients. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-restclient</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Lets the load balancer repeat a GET on another instance. -->
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+    </dependency>
+    <dependency>
       <!-- Rebinds @ConfigurationProperties when an imported entry changes. -->
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>

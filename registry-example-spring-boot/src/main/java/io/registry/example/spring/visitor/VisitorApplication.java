@@ -1,6 +1,7 @@
 package io.registry.example.spring.visitor;
 
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.restclient.autoconfigure.RestClientBuilderConfigurer;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -15,8 +16,8 @@ public class VisitorApplication {
 
     @Bean
     @LoadBalanced
-    RestClient.Builder byName() {
-        return RestClient.builder();
+    RestClient.Builder byName(RestClientBuilderConfigurer configurer) {
+        return configurer.configure(RestClient.builder());
     }
 
     /** The endpoint that the greeters call. */
