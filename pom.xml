@@ -84,6 +84,7 @@
     <pcollections.version>5.0.0</pcollections.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.1</archunit.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <picocli.version>4.7.7</picocli.version>
@@ -588,6 +589,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Runs only the fuzzer, which the server's pom adds. -->
+      <id>fuzz</id>
+      <properties>
+        <test>JazzerRun</test>
+      </properties>
     </profile>
     <profile>
       <!-- Makes sources and Javadoc already with "package". -->
