@@ -55,7 +55,7 @@ class MemberAddressesTest {
 
     @Test
     void publishedPortsFollowTheAdvertisedOneAndAClosedOneIsNamed() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN));
+        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
         // Backwards, so that each member has another shift.
         for (int port : List.of(ports.get(2), ports.get(1), ports.get(0))) {
             int bound = Ports.free();
@@ -92,7 +92,7 @@ class MemberAddressesTest {
     @Test
     @Tag("long")
     void membersThatPublishOnlyTheirHttpPortKeepTheOthers() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN));
+        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
         List<String> hosts = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         String members = hosts.stream().map(host -> host + ":" + ports.get(1)).collect(Collectors.joining(","));
         for (String host : hosts) {
@@ -109,7 +109,7 @@ class MemberAddressesTest {
 
     @Test
     void eachMemberMaySpellAnIpv6AddressInItsOwnWay() throws IOException {
-        assumeTrue(LoopbackNetwork.isThere("::1"));
+        assumeTrue(LoopbackNetwork.isThere("::1"), "needs the loopback address ::1");
         List<String> spellings = List.of("[::1]", "[0:0:0:0:0:0:0:1]", "[0000::0001]");
         for (int i = 0; i < 3; i++) {
             TestServer node = prepare("[::1]", ports.get(i));
