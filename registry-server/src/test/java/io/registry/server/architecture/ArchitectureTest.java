@@ -38,6 +38,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Allowed dependencies, and the sources of time, threads and randomness. Every rule must detect a planted violation,
  * and every exemption must still be needed.
  */
+@Tag("slow")
 class ArchitectureTest {
 
     private static final String SERVER = "io.registry.server.";

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The {@code config} and {@code token} commands, against a server that requires a login and encrypts. */
-@Tag("node")
+@Tag("slow")
 class ConfigCommandsTest {
 
     @AutoClose

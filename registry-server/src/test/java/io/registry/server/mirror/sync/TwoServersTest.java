@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server that mirrors another server of this project, which requires a login and knows nothing of the mirror. */
 @SuppressWarnings("NullAway.Init")
-@Tag("node")
+@Tag("slow")
 class TwoServersTest {
 
     private static final String GROUP = ServiceKey.DEFAULT_GROUP;
