@@ -1,6 +1,6 @@
 // The text editor: Ace, which loads with this module. Its colours are in entry.css.
 /** @import {Ace} from 'ace-builds' */
-/** @import {Verdict} from '../types/entry.js' */
+/** @import {Finding, Verdict} from '../types/entry.js' */
 import {html, nothing} from '../lit.js';
 import {redraw} from '../route.js';
 import {language, t} from '../text.js';
@@ -184,7 +184,7 @@ export class Code {
     this.#changed(this.#keepsBom && !BOM.test(body) ? this.#bom + body : body);
   }
 
-  /** @param {Verdict} error */
+  /** @param {Finding} place */
   goTo({line, column}) {
     sharedEditor().gotoLine(line, column - 1, false);
     sharedEditor().focus();

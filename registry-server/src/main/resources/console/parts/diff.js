@@ -15,7 +15,7 @@ const PIECES_MAX = 80;
 const EQUAL_CHARS_MAX = 300;
 const CHANGED_CHARS_MAX = 2_000;
 const WORD = /\r\n|\w+| +|[^]/gu;
-const UNSEEN = /\r\n|(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+const UNSEEN = /\r\n|(?![\t ])[\p{Cc}\p{Cf}\p{Z}]/gu;
 
 /** @typedef {{before: string, after: string, beforeLabel: string, afterLabel: string, language: string, revealed: boolean,
  *   picked?: Set<number>}} Sides */

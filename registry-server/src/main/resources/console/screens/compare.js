@@ -14,6 +14,7 @@ import {isCiphertext, messageField, republish} from '../parts/editor.js';
 import {PAGE_SIZE, entryCount, fieldNames, listableNamespaces} from '../parts/entries.js';
 import {mayChange, nameKey, tally, wrapping} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck} from '../parts/formats.js';
+import {slips} from '../parts/slips.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {badge, button, card, choice, command, filter, filters, heading, icon} from '../ui.js';
@@ -207,8 +208,8 @@ function merge(content, target) {
   copy({...target, content}, target, () => [
     html`<p>${t('compare.merges', namespaceName(target.namespaceId))}</p>`,
     checked
-      ? loaded(syntax, ({valid, line, column, message}) =>
-          valid ? nothing : notice('bad', `${t('syntaxErrorAt', line, column)} ${message}`),
+      ? loaded(syntax, ({valid, line, column, message, warnings}) =>
+          valid ? slips(warnings) : notice('bad', `${t('syntaxErrorAt', line, column)} ${message}`),
         )
       : nothing,
   ]);

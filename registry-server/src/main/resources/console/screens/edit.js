@@ -44,6 +44,7 @@ import {mayChange} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
 import {changeText, followRelease, readRelease, startRelease} from '../parts/gray.js';
 import {MASK} from '../parts/secrets.js';
+import {slips} from '../parts/slips.js';
 import {link, redraw, route} from '../route.js';
 import {t, time} from '../text.js';
 import {badge, button, card, failed, heading, linkButton, loaded, notice, valueOf} from '../ui.js';
@@ -274,6 +275,8 @@ function verdict(work, error) {
         </div>
         <div class="tools">${button(t('goToError'), () => work.code.goTo(error))}${anyway}</div>`,
     );
+  } else if (syntax?.data?.warnings) {
+    content = slips(syntax.data.warnings, place => work.code.goTo(place));
   }
   return html`<div class="verdict" role="status">${content}</div>`;
 }
@@ -372,13 +375,13 @@ async function save(work, toSome = false, evenIfMalformed = false) {
     work.stopped = {failure: syntax.failure, bySyntax: true};
     if (syntax.data) work.code.goTo(syntax.data);
   } else {
-    confirmSave(draft, malformed, toSome);
+    confirmSave(draft, syntax?.data, toSome);
     work.dialog = document.querySelector('dialog');
   }
 }
 
-/** @param {Draft} draft @param {boolean} malformed @param {boolean} toSome */
-function confirmSave(draft, malformed, toSome) {
+/** @param {Draft} draft @param {Verdict | undefined} syntax @param {boolean} toSome */
+function confirmSave(draft, syntax, toSome) {
   const {base} = draft;
   const key = {...draft.key};
   const values = filled(draft);
@@ -387,8 +390,9 @@ function confirmSave(draft, malformed, toSome) {
   const changes = Object.entries(edits(values, base)).map(([name, value]) => [name, value || null]);
   /** @param {typeof values | Entry} after */
   const differences = after => [
+    slips(syntax?.warnings),
     comparison(base, after, t(base ? 'storedText' : 'absentEntry'), t('yourText')),
-    malformed ? notice('warn', t('savingMalformed')) : nothing,
+    syntax?.valid === false ? notice('warn', t('savingMalformed')) : nothing,
   ];
   // The user may have typed on while the answer was on its way.
   const done = () => matches(filled(draft), values) && leave(draft, overview(key));

@@ -126,23 +126,27 @@ function review(current, preview) {
 }
 
 /** @param {Preview} preview */
-function syntaxFindings({syntax}) {
-  if (!syntax) return nothing;
-  const {malformed, unchecked} = syntax;
+function syntaxFindings({syntax, warnings = []}) {
+  const {malformed = [], unchecked = 0} = syntax ?? {};
   return [
     unchecked ? notice('warn', t('import.unchecked', unchecked)) : nothing,
-    malformed.length
-      ? card(t('import.malformed'), [
-          notice('bad', t('import.malformedCount', malformed.length)),
-          table(malformed.slice(0, PAGE_SIZE), [
-            {title: t('dataId'), cell: row => wrapping(row.dataId)},
-            {title: t('group'), cell: row => row.groupName},
-            {title: t('import.reason'), cell: row => t('import.errorAt', row.line, row.column, row.message)},
-          ]),
-          malformed.length > PAGE_SIZE ? t('andMore', malformed.length - PAGE_SIZE) : nothing,
-        ])
-      : nothing,
+    findings(malformed, t('import.malformed'), notice('bad', t('import.malformedCount', malformed.length))),
+    findings(warnings, t('import.warnings'), notice('warn', t('import.warningCount', warnings.length))),
   ];
+}
+
+/** @param {Malformed[]} rows @param {string} title @param {unknown} summary */
+function findings(rows, title, summary) {
+  if (!rows.length) return nothing;
+  return card(title, [
+    summary,
+    table(rows.slice(0, PAGE_SIZE), [
+      {title: t('dataId'), cell: row => wrapping(row.dataId)},
+      {title: t('group'), cell: row => row.groupName},
+      {title: t('import.reason'), cell: row => t('import.errorAt', row.line, row.column, row.message)},
+    ]),
+    rows.length > PAGE_SIZE ? t('andMore', rows.length - PAGE_SIZE) : nothing,
+  ]);
 }
 
 /** The malformed texts that a policy writes. @param {Preview | undefined} preview @param {string} [policy] @returns {Malformed[]} */

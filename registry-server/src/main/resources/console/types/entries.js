@@ -11,7 +11,7 @@
  * @typedef {Name & {differences: string[], imported: Partial<Entry>}} Changed
  * @typedef {Name & {line: number, column: number, message: string}} Malformed
  * @typedef {{added: Name[], changed: Changed[], equal: Name[], invalid: {file: string, reason: string}[],
- *   unrecognized: string[], syntax?: {malformed: Malformed[], unchecked: number}}} Preview
+ *   unrecognized: string[], syntax?: {malformed: Malformed[], unchecked: number}, warnings?: Malformed[]}} Preview
  * @typedef {{succCount: number, skipCount: number, unrecognizedCount?: number}} ImportReport
  * @typedef {'different' | 'onlyHere' | 'onlyThere' | 'equal'} State
  * @typedef {Record<State, number> & {entries: Page<Name & {state: State, differences: string[]}>}} Comparison

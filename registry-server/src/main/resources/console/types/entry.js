@@ -17,7 +17,8 @@
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
  *   entry, or the text that it has replaced.
- * @typedef {{valid: boolean, line: number, column: number, message: string}} Verdict
+ * @typedef {{line: number, column: number, message: string}} Finding
+ * @typedef {Finding & {valid: boolean, warnings?: Finding[]}} Verdict
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,
  *   currentMd5?: string}} RewindStep
  * @typedef {{namespaceId: string, atMillis: number, token: string, complete: boolean, deletionsKnown: boolean,

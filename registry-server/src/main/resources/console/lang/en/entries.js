@@ -70,6 +70,8 @@ export default {
   'import.unreadable': 'Unreadable',
   'import.malformed': 'Syntax errors',
   'import.malformedCount': 'Texts with a syntax error: {0}. Applications may fail to load them.',
+  'import.warnings': 'Syntax warnings',
+  'import.warningCount': 'Well-formed texts that applications may read differently than they look: {0}.',
   'import.unchecked': 'Texts whose syntax could not be checked in time: {0}.',
   'import.anyway': 'Import despite the syntax errors',
   'import.errorAt': 'Line {0}, column {1}: {2}',

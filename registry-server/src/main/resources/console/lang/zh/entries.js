@@ -68,6 +68,8 @@ export default {
   'import.unreadable': '无法读取',
   'import.malformed': '语法错误',
   'import.malformedCount': '{0} 个配置项有语法错误，应用可能无法加载。',
+  'import.warnings': '语法警告',
+  'import.warningCount': '{0} 个配置项语法正确，但应用读到的内容可能与看到的不同。',
   'import.unchecked': '{0} 个配置项未能及时完成语法检查。',
   'import.anyway': '仍然导入有语法错误的配置项',
   'import.errorAt': '第 {0} 行第 {1} 列：{2}',

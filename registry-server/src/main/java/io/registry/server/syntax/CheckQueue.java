@@ -5,7 +5,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs syntax checks one at a time, which bounds their memory. A check can take seconds, so callers with different
@@ -28,8 +27,8 @@ public final class CheckQueue {
      *
      * @throws RegistryException {@code OVER_LIMIT} if the queue is full, or the wait or the check takes too long
      */
-    public @Nullable SyntaxError check(Syntax syntax, String text) {
-        return limit.<@Nullable SyntaxError>run(() -> syntax.check(text, nanos));
+    public SyntaxReport check(Syntax syntax, String text) {
+        return limit.run(() -> syntax.check(text, nanos));
     }
 
     static RegistryException busy() {

@@ -13,17 +13,48 @@ final class PropertiesSyntax {
     private static final Pattern TOKEN = Pattern.compile(
             "(?<![^\\r\\n])[ \\t\\f]*+[#!][^\\r\\n]*+|(\\\\u(?!\\p{XDigit}{4}))|\\\\(?:\\r\\n|(?s:.))[ \\t\\f#!]*+");
 
+    /** Group 1 is a line without its indentation. */
+    private static final Pattern LINE = Pattern.compile("[ \\t\\f]*+([^\\r\\n]*+)(?:\\r\\n|[\\r\\n]|\\z)");
+
+    private static final Pattern SEPARATOR = Pattern.compile("(?<!\\\\)(?=[ \\t\\f=:])[ \\t\\f]*+[=:]?[ \\t\\f]*+");
+
     private PropertiesSyntax() {}
 
-    static @Nullable SyntaxError check(String text, Deadline deadline) {
+    static @Nullable SyntaxError check(String text, Deadline deadline, Slips slips) {
         try {
             new Discarding().load(deadline.reader(text));
+            findSlips(text, deadline, slips);
             return null;
         } catch (IllegalArgumentException e) {
             return SyntaxError.at(
                     text, malformedEscape(text), "\\u needs four hexadecimal digits; write \\\\ for a backslash");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void findSlips(String text, Deadline deadline, Slips slips) {
+        Matcher line = LINE.matcher(text);
+        Matcher separator = SEPARATOR.matcher(text);
+        boolean continued = false;
+        while (line.find()) {
+            deadline.check();
+            int start = line.start(1);
+            int end = line.end(1);
+            if (continued) {
+                slips.checkValue(start, end);
+            } else if (start == end || text.charAt(start) == '#' || text.charAt(start) == '!') {
+                continue;
+            } else if (separator.region(start, end).find()) {
+                slips.checkKey(start, separator.start());
+                slips.checkValue(separator.end(), end);
+            } else {
+                slips.checkKey(start, end);
+            }
+            continued = false;
+            for (int at = end - 1; at >= start && text.charAt(at) == '\\'; at--) {
+                continued = !continued;
+            }
         }
     }
 

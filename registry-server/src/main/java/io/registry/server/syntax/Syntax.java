@@ -2,6 +2,7 @@ package io.registry.server.syntax;
 
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.config.ConfigOperator;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,18 +38,20 @@ public enum Syntax {
     }
 
     /**
-     * Returns the first error, or null if the text is well-formed. This can take seconds.
+     * Checks a text. This can take seconds.
      *
      * @throws RegistryException {@code OVER_LIMIT} if it takes too long
      */
-    public @Nullable SyntaxError check(String text, LongSupplier nanos) {
+    public SyntaxReport check(String text, LongSupplier nanos) {
         String body = text.startsWith("\uFEFF") ? text.substring(1) : text;
         Deadline deadline = new Deadline(nanos);
-        return switch (this) {
-            case YAML -> YamlSyntax.check(body, deadline);
+        Slips slips = new Slips(body);
+        SyntaxError error = switch (this) {
+            case YAML -> YamlSyntax.check(body, deadline, slips);
             case JSON -> JsonSyntax.check(body, deadline);
-            case PROPERTIES -> PropertiesSyntax.check(body, deadline);
+            case PROPERTIES -> PropertiesSyntax.check(body, deadline, slips);
             case XML -> XmlSyntax.check(body, deadline);
         };
+        return new SyntaxReport(error, error == null ? slips.warnings() : List.of());
     }
 }

@@ -2,7 +2,7 @@ package io.registry.server.syntax;
 
 import io.registry.server.codec.UntrustedText;
 
-/** Where a text is malformed, and how. Lines and columns count from 1; the message is one short line. */
+/** Where a text is malformed or suspect, and how. Lines and columns count from 1; the message is one short line. */
 public record SyntaxError(int line, int column, String message) {
     /** Parsers quote the text, whose words can have any length. */
     private static final int MESSAGE_MAX = 240;
@@ -10,6 +10,10 @@ public record SyntaxError(int line, int column, String message) {
     public SyntaxError {
         String start = UntrustedText.truncate(message, MESSAGE_MAX);
         message = start.replaceAll("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]", " ").strip();
+    }
+
+    public String describe() {
+        return "line " + line + ", column " + column + ": " + message;
     }
 
     /** Returns an error at an index of the text. */

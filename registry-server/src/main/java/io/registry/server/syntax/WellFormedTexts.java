@@ -49,12 +49,11 @@ public final class WellFormedTexts implements ConfigOperator.TextCheck {
         if (syntax == null) {
             return;
         }
-        SyntaxError error = checks.check(syntax, text);
+        SyntaxError error = checks.check(syntax, text).error();
         if (error != null) {
             throw new RegistryException(
                     ErrorCode.INVALID_PARAMETER,
-                    "content: line " + error.line() + ", column " + error.column() + ": " + error.message()
-                            + " (expected: well-formed " + syntax.type() + ")");
+                    "content: " + error.describe() + " (expected: well-formed " + syntax.type() + ")");
         }
     }
 

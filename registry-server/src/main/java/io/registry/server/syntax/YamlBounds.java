@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.events.AliasEvent;
 import org.yaml.snakeyaml.events.CollectionEndEvent;
@@ -44,6 +45,7 @@ final class YamlBounds implements Parser {
     }
 
     private final Parser parser;
+    private final Consumer<Event> observer;
     private final Deque<Subtree> open = new ArrayDeque<>();
     private final Map<String, Subtree> anchors = new HashMap<>();
     private int nodes;
@@ -51,8 +53,9 @@ final class YamlBounds implements Parser {
     private int copiedChars;
     private Mark position = new Mark("", 0, 0, 0, new int[0], 0);
 
-    YamlBounds(Parser parser) {
+    YamlBounds(Parser parser, Consumer<Event> observer) {
         this.parser = parser;
+        this.observer = observer;
     }
 
     /** Returns where the last event began. */
@@ -93,6 +96,7 @@ final class YamlBounds implements Parser {
         if (nodes > NODES_MAX) {
             throw new YamlSyntax.Malformed("more than " + NODES_MAX + " keys and values, aliases expanded", position);
         }
+        observer.accept(event);
         return event;
     }
 

@@ -37,7 +37,7 @@ final class YamlSyntax extends SafeConstructor {
         yamlConstructors.put(null, new CustomTag());
     }
 
-    static @Nullable SyntaxError check(String text, Deadline deadline) {
+    static @Nullable SyntaxError check(String text, Deadline deadline, Slips slips) {
         // YamlBounds and the limit on texts take the place of these.
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
@@ -45,7 +45,7 @@ final class YamlSyntax extends SafeConstructor {
         options.setAllowRecursiveKeys(true);
         options.setTagInspector(tag -> true);
         StreamReader reader = new StreamReader(deadline.reader(text));
-        YamlBounds events = new YamlBounds(new ParserImpl(reader, options));
+        YamlBounds events = new YamlBounds(new ParserImpl(reader, options), new YamlSlips(text, slips));
         try {
             YamlSyntax documents = new YamlSyntax(options, deadline);
             documents.setComposer(new Composer(events, new WithoutDates(), options));

@@ -392,6 +392,18 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aSlipIsShownAndStillApplied() throws IOException {
+        file("G/shop.yaml", "shop:\n  limit:60\n");
+        String warning = "G/shop.yaml: warning: line 2, column 8: this is read as one text";
+
+        assertThat(shell.run("config diff", folder).is(1).err()).contains(warning);
+        assertThat(shell.run("config diff --no-syntax-check", folder).is(1).err())
+                .doesNotContain("warning");
+        assertThat(shell.run("config apply", folder).is(0).err()).contains(warning);
+        assertThat(shell.run("config diff", folder).is(0).err()).doesNotContain("warning");
+    }
+
+    @Test
     void anUnfinishedMergeIsNotApplied() throws IOException {
         String conflict = "<<<<<<< HEAD\na=1\n=======\na=2\n>>>>>>> topic\n";
         file("G/a.properties", "b=1\n" + conflict);

@@ -249,6 +249,21 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
+    void aSlipIsShownBeforeItIsSaved() throws IOException {
+        edit("slip.yaml", "shop:\n");
+        press("Control+End");
+        page.keyboard().insertText("\u00A0\u00A0limit: 60");
+        tab.sees("Check line 2, column 1: U+00A0").click("Go to the line").checkAccessibility("slip");
+
+        tab.click("Save");
+
+        assertThat(page.locator("dialog")).containsText("Check line 2, column 1");
+        assertThat(page.locator("dialog text-diff")).containsText("‹U+00A0›");
+        tab.checkAccessibility("slip-dialog");
+        confirm("slip.yaml");
+    }
+
+    @Test
     void secretsAreMaskedUntilAskedForAndAnEncryptedEntryStaysEncrypted() {
         String name = "cipher-aes-db.yaml";
         Locator body = page.locator("body");

@@ -110,8 +110,9 @@ class EntriesIT extends BrowserSuite {
     @Test
     void aMalformedTextIsImportedOnlyOnRequest() throws IOException {
         tab.go("import?namespaceId=broken");
-        upload(tab, Entries.zip("G/bad.yaml", "a: [1, 2"));
-        tab.seesRow("bad.yaml", "Line 1").click("Import…").sees("Creates 1 entry");
+        upload(tab, Entries.zip("G/bad.yaml", "a: [1, 2", "G/slip.yaml", "limit:60"));
+        tab.sees("Syntax warnings").seesRow("slip.yaml", "Line 1, column 6");
+        tab.seesRow("bad.yaml", "Line 1").click("Import…").sees("Creates 2 entries");
         assertThat(page.locator("dialog .primary")).isDisabled();
 
         page.getByLabel("Import despite the syntax errors").check();
@@ -119,7 +120,7 @@ class EntriesIT extends BrowserSuite {
         tab.confirm()
                 .sees("The import is complete")
                 .go("configuration")
-                .click("broken 1")
+                .click("broken 2")
                 .seesRow("bad.yaml", "yaml");
     }
 

@@ -126,6 +126,16 @@ class ManyEntriesTest {
     }
 
     @Test
+    void aPreviewWarnsOfSlipsWithoutCallingThemMalformed() throws IOException {
+        byte[] zip = Entries.zip("G/slip.yaml", "shop:\n  limit:60", "G/good.yaml", "a: 1");
+
+        JsonNode preview = entries.upload("/import/preview?namespaceId=slips", zip);
+
+        assertThat(preview.path("warnings").findValuesAsString("dataId")).containsExactly("slip.yaml");
+        assertThat(preview.has("syntax")).isFalse();
+    }
+
+    @Test
     void aStrictImportShowsARefusalInItsStatus() throws IOException {
         entries.publish("strict", "G/a", "old", "");
         byte[] conflicting = Entries.zip("G/a", "new", "G/b", "b");

@@ -28,7 +28,7 @@ class SyntaxTest {
             "(?s).*(Exception|Feature|Constraints|java\\.|snakeyaml|jackson|`|_[A-Z]{3}).*";
 
     private static String check(Syntax syntax, String text) {
-        SyntaxError error = syntax.check(text, () -> 0);
+        SyntaxError error = syntax.check(text, () -> 0).error();
         return error == null ? "valid" : error.line() + ":" + error.column() + " " + error.message();
     }
 

@@ -8,6 +8,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.syntax.CheckQueue;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
+import io.registry.server.syntax.SyntaxReport;
 import io.registry.server.syntax.WellFormedTexts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the malformed texts of an archive, for its preview.
+ * Finds the malformed and suspect texts of an archive, for its preview.
  *
  * <p><b>Threading</b>: thread-safe; blocks.
  */
@@ -32,6 +33,9 @@ final class ArchiveSyntax {
 
     record Malformed(String groupName, String dataId, int line, int column, String message) {}
 
+    /** The parts of an {@link ImportPreview}. */
+    record Result(@Nullable Findings syntax, @Nullable List<Malformed> warnings) {}
+
     private final ConfigOperator configuration;
     private final LongSupplier nanos;
     private final CheckQueue checks;
@@ -42,11 +46,10 @@ final class ArchiveSyntax {
         this.checks = new CheckQueue(nanos, Integer.MAX_VALUE, TIME_MAX);
     }
 
-    /** Returns null if all texts are well-formed. */
-    @Nullable
-    Findings check(ConfigArchive archive) {
+    Result check(ConfigArchive archive) {
         long start = nanos.getAsLong();
         List<Malformed> malformed = new ArrayList<>();
+        List<Malformed> warnings = new ArrayList<>();
         int unchecked = 0;
         for (Map.Entry<ConfigKey, ConfigOperator.Draft> each : archive.entries().entrySet()) {
             ConfigKey key = each.getKey();
@@ -59,11 +62,13 @@ final class ArchiveSyntax {
                 continue;
             }
             try {
-                SyntaxError error = checks.check(
+                SyntaxReport report = checks.check(
                         syntax, Objects.requireNonNull(each.getValue().text()));
+                SyntaxError error = report.error();
                 if (error != null) {
-                    malformed.add(
-                            new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message()));
+                    malformed.add(finding(key, error));
+                } else if (!report.warnings().isEmpty()) {
+                    warnings.add(finding(key, report.warnings().get(0)));
                 }
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.OVER_LIMIT) {
@@ -72,7 +77,13 @@ final class ArchiveSyntax {
                 unchecked++;
             }
         }
-        return malformed.isEmpty() && unchecked == 0 ? null : new Findings(malformed, unchecked);
+        return new Result(
+                malformed.isEmpty() && unchecked == 0 ? null : new Findings(malformed, unchecked),
+                warnings.isEmpty() ? null : warnings);
+    }
+
+    private static Malformed finding(ConfigKey key, SyntaxError error) {
+        return new Malformed(key.group(), key.dataId(), error.line(), error.column(), error.message());
     }
 
     private @Nullable Syntax syntax(ConfigKey key, ConfigOperator.Draft draft) {

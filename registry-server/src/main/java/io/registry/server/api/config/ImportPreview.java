@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param invalid entries that cannot be stored
  * @param unrecognized files that are no entries, and described entries that have no file
  * @param syntax null if all texts are well-formed, and for a clone
+ * @param warnings the first of each well-formed text; null if there are none, and for a clone
  */
 record ImportPreview(
         List<Name> added,
@@ -24,7 +25,8 @@ record ImportPreview(
         List<Name> equal,
         List<Invalid> invalid,
         List<String> unrecognized,
-        ArchiveSyntax.@Nullable Findings syntax) {
+        ArchiveSyntax.@Nullable Findings syntax,
+        @Nullable List<ArchiveSyntax.Malformed> warnings) {
 
     /** For all changed entries together. Escaped, it stays below the limit of a page. */
     private static final int SHOWN_CHARS_MAX = 2 << 20;
@@ -77,11 +79,12 @@ record ImportPreview(
                         .map(each -> new Invalid(UntrustedText.sanitize(each.getKey()), each.getValue()))
                         .toList(),
                 archive.unrecognized().stream().map(UntrustedText::sanitize).toList(),
+                null,
                 null);
     }
 
-    ImportPreview with(ArchiveSyntax.@Nullable Findings findings) {
-        return new ImportPreview(added, changed, equal, invalid, unrecognized, findings);
+    ImportPreview with(ArchiveSyntax.Result checked) {
+        return new ImportPreview(added, changed, equal, invalid, unrecognized, checked.syntax(), checked.warnings());
     }
 
     private static Imported imported(ConfigEntry entry, @Nullable String text) {

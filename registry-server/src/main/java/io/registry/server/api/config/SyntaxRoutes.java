@@ -12,7 +12,9 @@ import io.registry.server.http.Routes;
 import io.registry.server.syntax.CheckQueue;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
+import io.registry.server.syntax.SyntaxReport;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +37,14 @@ final class SyntaxRoutes {
 
     private static final Duration WAIT_MAX = Duration.ofSeconds(3);
 
-    /** A valid text has no line, column or message. */
+    /** A valid text has no line, column or message. {@code warnings} is null if there are none. */
     record Verdict(
             boolean valid,
             String type,
             @Nullable Integer line,
             @Nullable Integer column,
-            @Nullable String message) {}
+            @Nullable String message,
+            @Nullable List<SyntaxError> warnings) {}
 
     private final CheckQueue checks;
     private final int textBytesMax;
@@ -72,10 +75,17 @@ final class SyntaxRoutes {
                     type.isEmpty() ? "missing" : type,
                     "yaml, json, properties or xml, or a dataId with such an extension");
         }
-        SyntaxError error = checks.check(syntax, text);
+        SyntaxReport report = checks.check(syntax, text);
+        SyntaxError error = report.error();
         return RecordJson.success(
                 error == null
-                        ? new Verdict(true, syntax.type(), null, null, null)
-                        : new Verdict(false, syntax.type(), error.line(), error.column(), error.message()));
+                        ? new Verdict(
+                                true,
+                                syntax.type(),
+                                null,
+                                null,
+                                null,
+                                report.warnings().isEmpty() ? null : report.warnings())
+                        : new Verdict(false, syntax.type(), error.line(), error.column(), error.message(), null));
     }
 }

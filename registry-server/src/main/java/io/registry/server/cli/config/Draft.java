@@ -8,6 +8,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Entry;
 import io.registry.server.syntax.Syntax;
 import io.registry.server.syntax.SyntaxError;
+import io.registry.server.syntax.SyntaxReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -86,10 +87,10 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
                 .toList();
     }
 
-    /** Makes the checks that need no server. */
-    void check(@Nullable Entry before, boolean syntaxToo, Terminal terminal) throws CommandFailure {
+    /** Makes the checks that need no server. Prints any warnings, and returns whether there were some. */
+    boolean check(@Nullable Entry before, boolean syntaxToo, Terminal terminal) throws CommandFailure {
         if (before != null && hasTextOf(before)) {
-            return;
+            return false;
         }
         if (SavedText.stripBom(text).isBlank()) {
             throw new CommandFailure("empty (expected: some text; an entry cannot be empty)");
@@ -112,12 +113,15 @@ record Draft(ConfigKey key, String text, Map<String, String> details) {
         Syntax syntax =
                 Syntax.of(details.getOrDefault("type", before == null ? "" : before.field("type")), key.dataId());
         if (syntaxToo && syntax != null && dataKey.isEmpty() && !isSecret(key)) {
-            SyntaxError error = syntax.check(text, terminal::nanos);
+            SyntaxReport report = syntax.check(text, terminal::nanos);
+            SyntaxError error = report.error();
             if (error != null) {
-                throw new CommandFailure("line " + error.line() + ", column " + error.column() + ": " + error.message()
-                        + " (expected: well-formed " + syntax.type() + ")");
+                throw new CommandFailure(error.describe() + " (expected: well-formed " + syntax.type() + ")");
             }
+            report.warnings().forEach(each -> terminal.note(Entry.name(key) + ": warning: " + each.describe()));
+            return !report.warnings().isEmpty();
         }
+        return false;
     }
 
     /** Returns the parameters of a publication. */

@@ -62,15 +62,20 @@ public final class EditCommand extends EntryCommand {
                 if (draft.text().equals(before == null ? "" : before.text())) {
                     return null;
                 }
-                draft.check(before, !syntax.off, terminal);
-                return draft;
+                boolean warned = draft.check(before, !syntax.off, terminal);
+                if (!warned || !editAgain(terminal, "The text has warnings, but can be saved")) {
+                    return draft;
+                }
             } catch (CommandFailure e) {
-                if (!terminal.attached().contains(Terminal.Channel.IN)
-                        || !terminal.confirm(e.getMessage() + ". Edit again?")) {
+                if (!editAgain(terminal, e.getMessage())) {
                     throw e;
                 }
             }
         }
+    }
+
+    private static boolean editAgain(Terminal terminal, @Nullable String reason) throws IOException {
+        return terminal.attached().contains(Terminal.Channel.IN) && terminal.confirm(reason + ". Edit again?");
     }
 
     /** The variable may hold options too, so a shell reads it, as in git. */

@@ -1,0 +1,108 @@
+package io.registry.server.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Collects warnings of characters that only look like syntax, as web pages, word processors and input methods produce
+ * them. Prose is full of them, so a value is judged more leniently than a key. Callers pass ranges of one line, in the
+ * order of the text. A line gets one warning, which never quotes it.
+ */
+final class Slips {
+    private static final int WARNINGS_MAX = 20;
+
+    private static final String SPACE = "[\\p{Zs}&&[^ ]]";
+    private static final String INVISIBLE = "[\\p{Cf}&&[\\x00-\\uFFFF]]";
+    private static final String BLANK = "[" + SPACE + INVISIBLE + "]";
+    private static final String DASH = "[\\u2010-\\u2015\\u2212]";
+    private static final String QUOTE = "[\\u2018-\\u201F]";
+    /** The full-width forms of ASCII, the ideographic full stop, and other colons. */
+    private static final String WIDE = "[\\uFF01-\\uFF5E\\u3002\\u2236\\uFE55\\uA789]";
+
+    private static final Pattern IN_KEY = Pattern.compile("[" + BLANK + DASH + QUOTE + WIDE + "]");
+    private static final Pattern IN_ANY_VALUE = Pattern.compile(String.join(
+            "|",
+            "^[" + BLANK + "：＝＃［｛－]",
+            "^" + DASH + "(?=[ \\d])",
+            "^" + QUOTE + "(?=.*" + QUOTE + "$)",
+            BLANK + "(?=#|$)",
+            "(?<=^-)" + BLANK,
+            "(?<= )＃",
+            "＄(?=[{｛])",
+            "(?<=\\$)｛"));
+    private static final Pattern IN_ASCII_VALUE = Pattern.compile("[" + INVISIBLE + WIDE + "]");
+    private static final Pattern PROSE = Pattern.compile("[^\\p{ASCII}" + BLANK + WIDE + "]");
+
+    /** A URL may stand on the line below its key. */
+    private static final Pattern UNSEPARATED = Pattern.compile(
+            "(?!jdbc:|classpath:|file:/)[\\p{L}_][\\p{L}\\w.\\[\\]-]*+ *+(:(?!//)|=(?!=|$)|[：＝\\u2236\\uFE55\\uA789])");
+
+    private final String text;
+    private final List<SyntaxError> warnings = new ArrayList<>();
+    /** The end of the line that got the last warning. */
+    private int warnedUntil;
+
+    Slips(String text) {
+        this.text = text;
+    }
+
+    List<SyntaxError> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    void checkKey(int start, int end) {
+        find(IN_KEY, start, end);
+    }
+
+    void checkValue(int start, int end) {
+        find(IN_ANY_VALUE, start, end);
+        if (!PROSE.matcher(text).region(start, end).find()) {
+            find(IN_ASCII_VALUE, start, end);
+        }
+    }
+
+    /** Checks a piece of YAML that stands where a key and its value could. */
+    void checkSeparator(int start, int end) {
+        Matcher pair = UNSEPARATED.matcher(text).region(start, end);
+        if (pair.lookingAt()) {
+            find(IN_KEY, pair.start(1), Math.min(pair.end() + 1, end));
+            add(pair.start(1), "this is read as one text; a key needs a colon and a space after it");
+        }
+    }
+
+    private void find(Pattern pattern, int start, int end) {
+        Matcher found = pattern.matcher(text).region(start, end);
+        if (isWanted(start) && found.find()) {
+            int character = text.codePointAt(found.start());
+            String effect = switch (Character.getType(character)) {
+                case Character.FORMAT -> "is invisible";
+                case Character.SPACE_SEPARATOR -> "only looks like a space";
+                default -> "only looks like an ASCII character";
+            };
+            add(
+                    found.start(),
+                    "U+%04X (%s) %s, and becomes part of the key or value"
+                            .formatted(
+                                    character,
+                                    String.valueOf(Character.getName(character)).toLowerCase(Locale.ROOT),
+                                    effect));
+        }
+    }
+
+    private boolean isWanted(int index) {
+        return index >= warnedUntil && warnings.size() < WARNINGS_MAX;
+    }
+
+    private void add(int index, String message) {
+        if (isWanted(index)) {
+            warnings.add(SyntaxError.at(text, index, message));
+            warnedUntil = index;
+            while (warnedUntil < text.length() && "\r\n".indexOf(text.charAt(warnedUntil)) < 0) {
+                warnedUntil++;
+            }
+        }
+    }
+}
