@@ -5,6 +5,7 @@ import io.registry.spring.internal.config.EntryParser;
 import io.registry.spring.internal.config.ImportRefresh;
 import io.registry.spring.internal.config.ImportedEntry;
 import io.registry.spring.internal.config.Imports;
+import io.registry.spring.internal.refresh.LogLevels;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,6 +47,7 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
     private static final ThreadLocal<ApplicationEnvironmentPreparedEvent> PREPARING = new ThreadLocal<>();
 
     private static final class Slot {
+        private final LogLevels levels = new LogLevels();
         private volatile @Nullable Imports imports;
         private volatile boolean skipped;
         private volatile boolean ofCloudBootstrap;
@@ -73,6 +75,8 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
             settings = files.preview(prepared.getSpringApplication().getAdditionalProfiles())
                     .orElse(settings);
             slot.files = files;
+            slot.levels.captureDefaults(
+                    prepared.getEnvironment(), prepared.getSpringApplication().getClassLoader());
             slot.ofCloudBootstrap =
                     prepared.getEnvironment().getPropertySources().contains(CLOUD_BOOTSTRAP);
         }
@@ -151,7 +155,7 @@ final class ImportBootstrap implements ApplicationListener<SpringApplicationEven
             // Spring Cloud runs that application anew for each refresh, so nothing could be held back or kept there.
             imports.endUnfollowed();
         } else {
-            ImportRefresh.attach(imports, files, context);
+            ImportRefresh.attach(imports, files, slot.levels, context);
         }
     }
 

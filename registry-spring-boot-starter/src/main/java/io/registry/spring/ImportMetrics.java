@@ -30,7 +30,7 @@ final class ImportMetrics implements MeterBinder {
         Gauge.builder(
                         "registry.import.restart.needed",
                         () -> status.restartNeeded().size())
-                .description("Properties beans that get their changed values only with a restart")
+                .description("Beans that get their changed values only with a restart")
                 .register(registry);
         MultiGauge held = MultiGauge.builder("registry.import.held.back")
                 .description("1 if the application does not have the registry's state of the entry for this reason")

@@ -1,6 +1,7 @@
 package io.registry.spring.internal;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.env.CompositePropertySource;
@@ -46,6 +48,14 @@ public final class PropertyValues {
         /** Whether a property, or what is bound below it, may have another value. */
         public boolean affect(ConfigurationPropertyName name) {
             return names.stream().anyMatch(changed -> name.equals(changed) || name.isAncestorOf(changed));
+        }
+
+        /** Returns the names of those keys, or prefixes, that are affected. */
+        public Set<ConfigurationPropertyName> among(Collection<String> read) {
+            return read.stream()
+                    .map(PropertyValues::name)
+                    .filter(name -> !name.isEmpty() && affect(name))
+                    .collect(Collectors.toCollection(HashSet::new));
         }
     }
 

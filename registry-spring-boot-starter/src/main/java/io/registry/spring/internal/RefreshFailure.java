@@ -1,12 +1,18 @@
 package io.registry.spring.internal;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.context.config.ConfigDataNotFoundException;
 import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.PlaceholderResolutionException;
+import org.springframework.validation.FieldError;
 
 /**
  * Why an application does not run with the registry's state of an entry.
@@ -33,6 +39,28 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
         }
     }
 
+    /** Adds what the refresh of the beans knows about a failure. */
+    public static final class Rejection extends RuntimeException {
+        private final List<String> properties;
+        private final boolean visible;
+
+        /**
+         * Wraps the failure of a bean or a listener.
+         *
+         * @param properties the changed ones that the failed bean uses
+         * @param visible whether each new attempt would show callers values that a bean or a listener rejects
+         */
+        public Rejection(Throwable cause, Set<ConfigurationPropertyName> properties, boolean visible) {
+            super(null, cause);
+            this.properties = properties.stream()
+                    .filter(name -> !name.isEmpty())
+                    .map(String::valueOf)
+                    .sorted()
+                    .toList();
+            this.visible = visible;
+        }
+    }
+
     /** The messages of binding and conversion quote values, so this keeps only names. */
     public static RefreshFailure rejected(Throwable failure, boolean mayPass) {
         StringBuilder detail = new StringBuilder(
@@ -41,6 +69,13 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {
                 detail.append(" property=").append(binding.getName());
+            } else if (cause instanceof BindValidationException invalid) {
+                invalid.getValidationErrors().getAllErrors().stream()
+                        .flatMap(error ->
+                                error instanceof FieldError field ? Stream.of(field.getField()) : Stream.empty())
+                        .sorted()
+                        .distinct()
+                        .forEach(field -> detail.append(" field=").append(field));
             } else if (cause instanceof BeanCreationException creation && creation.getBeanName() != null) {
                 detail.append(" bean=").append(creation.getBeanName());
             } else if (cause instanceof MalformedEntryException
@@ -53,7 +88,14 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
                     || cause instanceof TypeMismatchException
                     || cause instanceof PlaceholderResolutionException;
         }
-        return new RefreshFailure(Reason.REJECTED, detail.toString(), mayPass && !badValue);
+        boolean visible = false;
+        if (failure instanceof Rejection rejection) {
+            visible = rejection.visible;
+            if (detail.indexOf(" property=") < 0) {
+                rejection.properties.forEach(name -> detail.append(" property=").append(name));
+            }
+        }
+        return new RefreshFailure(Reason.REJECTED, detail.toString(), mayPass && !badValue && !visible);
     }
 
     @Override

@@ -4,6 +4,9 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import io.registry.spring.internal.refresh.BeanRefresh;
+import io.registry.spring.internal.refresh.KeyReads;
+import io.registry.spring.internal.refresh.LogLevels;
+import io.registry.spring.internal.refresh.OutdatedBeans;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -11,8 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.PropertySource;
 
@@ -23,27 +25,29 @@ import org.springframework.core.env.PropertySource;
  */
 final class ImportChange {
 
-    private static final Logger log = LoggerFactory.getLogger(ImportChange.class);
-
     private final Imports imports;
     private final ImportSources sources;
     private final Environments environments;
+    private final KeyReads reads;
+    private final OutdatedBeans outdated = new OutdatedBeans();
 
     /** Null without spring-cloud-context, and with {@code spring.cloud.refresh.enabled=false}. */
     private volatile @Nullable BeanRefresh beans;
-    /** Null until the first change. */
-    private @Nullable PropertyValues atStart;
-
-    private List<String> restartNeeded = List.of();
 
     /** Called before the context has any bean. */
     ImportChange(
-            Imports imports, ImportSources sources, Environments environments, ConfigurableApplicationContext context) {
+            Imports imports,
+            ImportSources sources,
+            Environments environments,
+            LogLevels levels,
+            ConfigurableApplicationContext context) {
         this.imports = imports;
         this.sources = sources;
         this.environments = environments;
+        this.reads = new KeyReads(context);
         if (SpringCloud.PRESENT) {
-            context.addBeanFactoryPostProcessor(factory -> beans = BeanRefresh.install(context));
+            context.addBeanFactoryPostProcessor(
+                    factory -> beans = BeanRefresh.install(context, reads, levels, outdated));
         }
     }
 
@@ -54,7 +58,11 @@ final class ImportChange {
     }
 
     List<String> restartNeeded() {
-        return restartNeeded;
+        BeanRefresh refresh = beans;
+        if (refresh != null) {
+            refresh.forgetReplaced();
+        }
+        return outdated.names();
     }
 
     /** Returns why the application keeps its old texts; nothing if it has the new ones. */
@@ -105,37 +113,16 @@ final class ImportChange {
         Runnable forth = () -> environments.install(before, after);
         Runnable back = () -> environments.install(after, before);
         BeanRefresh refresh = beans;
+        // A lazy singleton that is first created during the change gets the new values.
+        Map<String, Set<ConfigurationPropertyName>> readers = reads.readersOf(changes);
         if (refresh == null || changes.names().isEmpty()) {
             forth.run();
-            return Optional.empty();
+        } else {
+            refresh.run(changes, forth, back);
         }
-        refresh.run(changes, forth, back);
-        try {
-            refresh.announce(changes);
-        } catch (RuntimeException | Error e) {
-            takeBack(refresh, changes, back);
-            // Each new attempt would show the values to callers again.
-            return Optional.of(RefreshFailure.rejected(e, false));
-        }
-        if (atStart == null) {
-            atStart = oldValues;
-        }
-        List<String> outdated = refresh.fixedBeans(newValues.since(atStart));
-        if (!restartNeeded.containsAll(outdated)) {
-            log.warn("these beans get their changed properties only with a restart: {}", outdated);
-        }
-        restartNeeded = outdated;
+        readers.forEach(outdated::add);
+        LogLevels.report(changes, refresh != null, outdated);
+        outdated.commit(oldValues, newValues);
         return Optional.empty();
-    }
-
-    private static void takeBack(BeanRefresh refresh, Changes changes, Runnable back) {
-        try {
-            refresh.run(changes, back, () -> {});
-            refresh.announce(changes);
-        } catch (RuntimeException | Error e) {
-            log.error(
-                    "cannot refresh the beans with the old values: {}",
-                    RefreshFailure.rejected(e, false).detail());
-        }
     }
 }

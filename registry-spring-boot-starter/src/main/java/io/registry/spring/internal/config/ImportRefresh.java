@@ -9,6 +9,7 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.RefreshFailure;
 import io.registry.spring.internal.Timers;
 import io.registry.spring.internal.refresh.BeanRefresh;
+import io.registry.spring.internal.refresh.LogLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,23 +67,25 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
     private long retrySeconds = RETRY_MIN_SECONDS;
     private volatile boolean started;
 
-    private ImportRefresh(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
+    private ImportRefresh(
+            Imports imports, ApplicationFiles files, LogLevels levels, ConfigurableApplicationContext context) {
         this.imports = imports;
         this.context = context;
         this.sources = new ImportSources(imports, files, context);
         this.environments = new Environments(context.getEnvironment());
-        this.change = new ImportChange(imports, sources, environments, context);
+        this.change = new ImportChange(imports, sources, environments, levels, context);
         this.status = new ImportStatus(imports.service());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Called before the context has any bean. */
-    public static void attach(Imports imports, ApplicationFiles files, ConfigurableApplicationContext context) {
+    public static void attach(
+            Imports imports, ApplicationFiles files, LogLevels levels, ConfigurableApplicationContext context) {
         imports.log();
         PropertyValues.of(context.getEnvironment().getPropertySources()).checkPlaceholders();
         imports.checkSettings(context.getEnvironment());
         if (imports.isEnabled()) {
-            ImportRefresh refresh = new ImportRefresh(imports, files, context);
+            ImportRefresh refresh = new ImportRefresh(imports, files, levels, context);
             context.addApplicationListener(refresh);
             context.getBeanFactory().registerSingleton(STATUS_BEAN, refresh.status);
         } else {

@@ -2,15 +2,17 @@ package io.registry.spring.internal.refresh;
 
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -28,26 +30,45 @@ public final class BeanRefresh {
 
     private static final Logger log = LoggerFactory.getLogger(BeanRefresh.class);
 
-    private static final String LEVEL = "logging.level.";
+    /** A start would fail with these too, and they may pass. By name, since an application may lack {@code java.sql}. */
+    private static final Set<String> OUTAGES = Set.of(
+            "java.net.ConnectException",
+            "java.net.NoRouteToHostException",
+            "java.net.SocketTimeoutException",
+            "java.net.UnknownHostException",
+            "java.sql.SQLException",
+            "java.util.concurrent.TimeoutException");
+
+    private record Stages(PropertiesBeans.Stage properties, StagingScope.Stage scoped) {}
 
     private final ConfigurableApplicationContext context;
     private final StagingScope scope;
     private final PropertiesBeans properties;
+    private final LogLevels levels;
+    private final OutdatedBeans outdated;
+    /** Properties beans that could not take a change. A later one would give them a mixture of two texts. */
+    private final Set<String> frozen = new HashSet<>();
 
-    private BeanRefresh(ConfigurableApplicationContext context, StagingScope scope) {
+    private BeanRefresh(
+            ConfigurableApplicationContext context, StagingScope scope, LogLevels levels, OutdatedBeans outdated) {
         this.context = context;
         this.scope = scope;
-        this.properties = new PropertiesBeans(context);
+        this.properties = new PropertiesBeans(context, outdated);
+        this.levels = levels;
+        this.outdated = outdated;
     }
 
     /** Called before the beans are created. Returns null if the application has disabled refreshing. */
-    public static @Nullable BeanRefresh install(ConfigurableApplicationContext context) {
+    public static @Nullable BeanRefresh install(
+            ConfigurableApplicationContext context, KeyReads reads, LogLevels levels, OutdatedBeans outdated) {
         if (!(context.getBeanFactory().getRegisteredScope(StagingScope.NAME) instanceof RefreshScope original)) {
             return null;
         }
-        StagingScope scope = new StagingScope(original, context);
+        StagingScope scope = new StagingScope(original, context, reads);
+        BeanRefresh refresh = new BeanRefresh(context, scope, levels, outdated);
         context.getBeanFactory().registerScope(StagingScope.NAME, scope);
-        return new BeanRefresh(context, scope);
+        context.getBeanFactory().addBeanPostProcessor(new EurekaClients(() -> Thread.holdsLock(refresh)));
+        return refresh;
     }
 
     /** Whether an event of the context comes from Spring Cloud's own refresh. */
@@ -62,68 +83,125 @@ public final class BeanRefresh {
         return refresher == null ? this : refresher;
     }
 
-    /**
-     * Switches the environment and the beans. If a bean fails, it switches back and throws.
-     *
-     * <p>Whatever can be tried aside is tried first. Only a scoped bean that is made of a properties bean has to wait
-     * until that has its new values.
-     */
-    public void run(Changes changes, Runnable forth, Runnable back) {
-        List<PropertiesBeans.Update> applied = new ArrayList<>();
-        StagingScope.Stage stage = scope.open(changes);
-        try {
-            forth.run();
-            List<PropertiesBeans.Update> updates = properties.prepare(changes);
-            Set<String> updated =
-                    updates.stream().map(PropertiesBeans.Update::name).collect(Collectors.toSet());
-            stage.createIndependentOf(updated);
-            for (PropertiesBeans.Update update : updates) {
-                applied.add(update);
-                update.apply();
-            }
-            stage.createRest();
-        } catch (RuntimeException | Error e) {
-            stage.discard();
-            back.run();
-            properties.restoreShared(changes);
-            applied.forEach(BeanRefresh::undo);
-            throw e;
-        } finally {
-            stage.close();
-        }
-        stage.publish();
+    /** Drops the outdated beans that have got a new instance, from a change or from Spring Cloud's own refresh. */
+    public void forgetReplaced() {
+        outdated.removeIf(scope::isCurrent);
     }
 
-    private static void undo(PropertiesBeans.Update update) {
+    /**
+     * Switches the environment and the beans, and reports those that cannot follow. If a bean or a listener rejects the
+     * values, it switches back and throws.
+     */
+    public synchronized void run(Changes changes, Runnable forth, Runnable back) {
+        frozen.retainAll(outdated.names());
+        Set<String> skipped = new HashSet<>(frozen);
+        skipped.addAll(properties.neverRefreshable());
+        Set<String> loggers = new HashSet<>(levels.read(context).keySet());
+        Runnable checkedForth = () -> {
+            forth.run();
+            loggers.addAll(levels.read(context).keySet());
+        };
+        Stages stages;
+        do {
+            stages = attempt(changes, skipped, checkedForth, back);
+        } while (stages == null);
         try {
-            update.again().apply();
-        } catch (RuntimeException e) {
+            announce(changes, loggers);
+            report(stages);
+        } catch (RuntimeException | Error e) {
+            takeBack(changes, skipped, loggers, back);
+            throw new RefreshFailure.Rejection(e, Set.of(), true);
+        }
+    }
+
+    /**
+     * Whatever can be tried aside is tried first. Only a scoped bean that is made of a properties bean has to wait until
+     * that has its new values.
+     *
+     * @return null if it has switched back for a bean that cannot follow, and has added that to {@code skipped}
+     */
+    private @Nullable Stages attempt(Changes changes, Set<String> skipped, Runnable forth, Runnable back) {
+        PropertiesBeans.Stage bound = properties.open(changes, skipped);
+        StagingScope.Stage scoped = scope.open(changes, skipped);
+        try {
+            forth.run();
+            scoped.prepare();
+            bound.prepare();
+            scoped.createIndependentOf(bound.updated());
+            bound.apply();
+            scoped.createRest();
+        } catch (RuntimeException | Error e) {
+            scoped.discard();
+            back.run();
+            Set<String> unable = bound.rollBack();
+            RefreshFailure failure = RefreshFailure.rejected(e, true);
+            String bean = failedBean(e);
+            boolean textIsGood = !isOutage(e)
+                    && (unable.contains(bean) || (failure.passing() && scoped.conflictsWithItself(bean, e)));
+            if (!textIsGood || !skipped.add(BeanTraits.publicName(bean))) {
+                throw new RefreshFailure.Rejection(
+                        e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), bound.isVisible() && !isOutage(e));
+            }
+            if (unable.contains(bean)) {
+                frozen.add(bean);
+            }
+            log.warn("a bean cannot follow a change while it runs: {}", failure.detail());
+            return null;
+        } finally {
+            scoped.close();
+        }
+        scoped.publish();
+        return new Stages(bound, scoped);
+    }
+
+    /** Returns the innermost bean that a failure names; empty if it names none. */
+    private static String failedBean(Throwable failure) {
+        return causes(failure)
+                .flatMap(cause ->
+                        Stream.ofNullable(cause instanceof BeanCreationException named ? named.getBeanName() : null))
+                .reduce("", (outer, inner) -> inner);
+    }
+
+    private static boolean isOutage(Throwable failure) {
+        return causes(failure)
+                .flatMap(cause -> Stream.<Class<?>>iterate(cause.getClass(), Objects::nonNull, Class::getSuperclass))
+                .anyMatch(type -> OUTAGES.contains(type.getName()));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
+
+    /** Tells the listeners, such as the one that rebuilds a gateway's routes. Throws if one does. */
+    private void announce(Changes changes, Set<String> loggers) {
+        // With the context as its source, the event would make Spring Cloud rebind all properties beans.
+        context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), changes.keys()));
+        levels.apply(context, loggers);
+        context.publishEvent(new RefreshScopeRefreshedEvent());
+    }
+
+    private void takeBack(Changes changes, Set<String> skipped, Set<String> loggers, Runnable back) {
+        back.run();
+        try {
+            Set<String> stuck = new HashSet<>(skipped);
+            while (attempt(changes, stuck, () -> {}, () -> {}) == null) {
+                stuck.stream().filter(name -> !skipped.contains(name)).forEach(outdated::addPermanently);
+            }
+            announce(changes, loggers);
+        } catch (RuntimeException | Error e) {
             log.error(
-                    "cannot give {} its old values: {}",
-                    update.name(),
+                    "cannot refresh the beans with the old values: {}",
                     RefreshFailure.rejected(e, false).detail());
         }
     }
 
-    /** Tells the listeners, such as those that set log levels or rebuild a gateway's routes. Throws if one does. */
-    public void announce(Changes changes) {
-        changes.keys().stream()
-                .filter(key ->
-                        key.startsWith(LEVEL) && !context.getEnvironment().containsProperty(key))
-                .forEach(key -> resetLevel(key.substring(LEVEL.length())));
-        // With the context as its source, the event would make Spring Cloud rebind all properties beans.
-        context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), changes.keys()));
-        context.publishEvent(new RefreshScopeRefreshedEvent());
-    }
-
-    private void resetLevel(String logger) {
-        boolean root = logger.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME);
-        context.getBeanProvider(LoggingSystem.class)
-                .ifAvailable(logging -> logging.setLogLevel(root ? null : logger, root ? LogLevel.INFO : null));
-    }
-
-    /** Returns the properties beans that the changes affect, but that cannot be refreshed. */
-    public List<String> fixedBeans(Changes changes) {
-        return properties.fixed(changes);
+    private void report(Stages stages) {
+        forgetReplaced();
+        stages.properties.report();
+        stages.scoped.report(outdated);
+        Map<String, Set<ConfigurationPropertyName>> refreshed = new HashMap<>(stages.properties.updated());
+        refreshed.putAll(stages.scoped.replaced());
+        refreshed.forEach((name, keys) -> Dependents.outdatedBy(name, context.getBeanFactory())
+                .forEach(dependent -> outdated.add(dependent, keys)));
     }
 }

@@ -4,16 +4,19 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.TypeConverter;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
@@ -22,6 +25,8 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -38,42 +43,148 @@ final class PropertiesBeans {
 
     private static final Logger log = LoggerFactory.getLogger(PropertiesBeans.class);
 
-    private record Bean(String name, Object instance, ConfigurationPropertyName prefix, boolean fixed) {}
+    private record Bean(String name, Object instance, ConfigurationPropertyName prefix, boolean fixed) {
 
-    private final ConfigurableApplicationContext context;
-
-    PropertiesBeans(ConfigurableApplicationContext context) {
-        this.context = context;
-    }
-
-    /** Binds a twin of each affected bean, and changes nothing. Throws if one cannot take its values. */
-    List<Update> prepare(Changes changes) {
-        return affected(changes).stream()
-                .filter(bean -> !bean.fixed)
-                .map(bean -> new Update(bean, changes))
-                .filter(update -> !update.copy.isEmpty())
-                .toList();
-    }
-
-    /** Binds twins again after a failed change, since setters may write to static fields or shared objects. */
-    void restoreShared(Changes changes) {
-        for (Bean bean : affected(changes)) {
-            try {
-                if (!bean.fixed) {
-                    var unused = new Update(bean, changes);
-                }
-            } catch (RuntimeException e) {
-                log.error(
-                        "cannot bind {} to its old values: {}",
-                        bean.name,
-                        RefreshFailure.rejected(e, false).detail());
-            }
+        Set<ConfigurationPropertyName> keys() {
+            Set<ConfigurationPropertyName> keys = PropertyCopy.injectedKeys(instance);
+            keys.add(prefix);
+            return keys;
         }
     }
 
-    /** Returns the affected beans that are immutable or listed as never refreshable. */
-    List<String> fixed(Changes changes) {
-        return affected(changes).stream().filter(Bean::fixed).map(Bean::name).toList();
+    private final ConfigurableApplicationContext context;
+    private final OutdatedBeans outdated;
+
+    PropertiesBeans(ConfigurableApplicationContext context, OutdatedBeans outdated) {
+        this.context = context;
+        this.outdated = outdated;
+    }
+
+    /** Begins a change, which does not touch the beans named in {@code skipped}. */
+    Stage open(Changes changes, Set<String> skipped) {
+        return new Stage(changes, skipped);
+    }
+
+    /** The updates of one change. Its failures are {@link BeanCreationException}s, which name the bean. */
+    final class Stage {
+
+        private final Changes changes;
+        private final List<Bean> bound = new ArrayList<>();
+        private final List<Bean> waiting = new ArrayList<>();
+        private final Map<String, Update> updates = new LinkedHashMap<>();
+
+        private Stage(Changes changes, Set<String> skipped) {
+            this.changes = changes;
+            affected(changes).forEach(bean -> (bean.fixed || skipped.contains(bean.name) ? waiting : bound).add(bean));
+        }
+
+        /** Binds a twin of each bean, and changes nothing. Throws if one cannot take its values. */
+        void prepare() {
+            bound.forEach(bean -> blaming(bean, () -> prepare(bean)));
+        }
+
+        private void prepare(Bean bean) {
+            Update update = new Update(bean, changes);
+            if (update.copy.properties().isEmpty()) {
+                return;
+            }
+            ConfigurableListableBeanFactory beans = context.getBeanFactory();
+            if (BeanTraits.hasDestroyCallback(bean.instance) && BeanTraits.ownsResource(bean.instance, beans)) {
+                waiting.add(bean);
+                return;
+            }
+            updates.put(bean.name, update);
+            // Nothing shows whether a setter reaches what is already running, or what an init method has built.
+            if (BeanTraits.isResource(bean.instance)
+                    || beans.getMergedBeanDefinition(bean.name).getInitMethodName() != null) {
+                waiting.add(bean);
+            }
+        }
+
+        /** Returns the changed properties of each bean that gets new values. */
+        Map<String, Set<ConfigurationPropertyName>> updated() {
+            Map<String, Set<ConfigurationPropertyName>> updated = new HashMap<>();
+            updates.forEach((name, update) -> updated.put(name, update.copy.properties()));
+            return updated;
+        }
+
+        void apply() {
+            updates.values().forEach(update -> blaming(update.bean, update::apply));
+        }
+
+        boolean isVisible() {
+            return updates.values().stream().anyMatch(update -> update.begun);
+        }
+
+        /**
+         * Called when the environment has its old values again. All twins are bound once more, since setters may write to
+         * static fields or shared objects.
+         *
+         * @return the beans that fail whatever the text is: with the old values too, or with values that their twin took
+         */
+        Set<String> rollBack() {
+            Set<String> unable = new HashSet<>();
+            for (Bean bean : bound) {
+                Update update = updates.get(bean.name);
+                boolean touched = update != null && update.begun;
+                if (update != null && touched && !update.copied) {
+                    unable.add(bean.name);
+                }
+                Update undo = null;
+                try {
+                    undo = new Update(bean, changes);
+                    if (touched) {
+                        undo.apply();
+                    }
+                } catch (RuntimeException e) {
+                    log.warn(
+                            "{} fails with its old values: {}",
+                            bean.name,
+                            RefreshFailure.rejected(e, false).detail());
+                    boolean restored = !touched || (undo != null && undo.copied);
+                    if (restored) {
+                        unable.add(bean.name);
+                    }
+                    if (!restored || (touched && BeanTraits.hasDestroyCallback(bean.instance))) {
+                        outdated.addPermanently(bean.name);
+                    }
+                }
+            }
+            return unable;
+        }
+
+        void report() {
+            waiting.forEach(bean -> outdated.add(bean.name, bean.keys()));
+            // Binding in place cannot bring back the default of a key that was removed.
+            updates.forEach((name, update) -> {
+                if (update.copy.unreadable().stream().anyMatch(PropertiesBeans.this::isAbsent)) {
+                    outdated.add(name, update.copy.unreadable());
+                }
+            });
+        }
+    }
+
+    private boolean isAbsent(ConfigurationPropertyName name) {
+        return !Binder.get(context.getEnvironment())
+                .bind(name, Bindable.of(Object.class))
+                .isBound();
+    }
+
+    private static void blaming(Bean bean, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            throw e instanceof BeanCreationException named && bean.name.equals(named.getBeanName())
+                    ? e
+                    : new BeanCreationException(bean.name, "cannot take its new values", e);
+        }
+    }
+
+    /** Returns the names of beans and classes in {@code spring.cloud.refresh.never-refreshable}. */
+    Set<String> neverRefreshable() {
+        ConfigurationPropertiesRebinder rebinder =
+                context.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
+        return rebinder == null ? Set.of() : rebinder.getNeverRefreshable();
     }
 
     private List<Bean> affected(Changes changes) {
@@ -90,7 +201,7 @@ final class PropertiesBeans {
             if (singleton == null) {
                 continue;
             }
-            Object instance = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(singleton), singleton);
+            Object instance = BeanTraits.target(singleton);
             ConfigurationPropertiesBean bound = ConfigurationPropertiesBean.get(context, instance, name);
             if (bound == null) {
                 continue;
@@ -98,8 +209,9 @@ final class PropertiesBeans {
             ConfigurationPropertyName prefix =
                     PropertyValues.name(bound.getAnnotation().prefix());
             if (changes.affect(prefix)
-                    || !PropertyCopy.injectedFields(instance, changes).isEmpty()) {
+                    || PropertyCopy.injectedKeys(instance).stream().anyMatch(changes::affect)) {
                 boolean fixed = bound.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
+                        || EurekaClients.isPart(instance)
                         || never.contains(name)
                         || never.contains(ClassUtils.getUserClass(instance).getName());
                 affected.add(new Bean(name, instance, prefix, fixed));
@@ -116,16 +228,16 @@ final class PropertiesBeans {
     }
 
     /** The new values of one bean. */
-    final class Update {
+    private final class Update {
 
         private final Bean bean;
-        private final Changes changes;
         private final Twins twins = new Twins(context.getBeanFactory());
         private final PropertyCopy copy;
+        private boolean begun;
+        private boolean copied;
 
         private Update(Bean bean, Changes changes) {
             this.bean = bean;
-            this.changes = changes;
             Object twin = twins.instantiate(bean.name);
             try {
                 twins.inject(twin, bean.name);
@@ -139,23 +251,19 @@ final class PropertiesBeans {
             }
         }
 
-        String name() {
-            return bean.name;
-        }
-
         /** Copies the values, and runs the bean's lifecycle callbacks as Spring Cloud's rebinding does. */
         void apply() {
+            begun = true;
             twins.destroyBean(bean.instance);
-            copy.run();
-            if (!copy.isComplete()) {
-                bind(bean.instance, bean.name);
+            try {
+                copy.run();
+                if (!copy.unreadable().isEmpty()) {
+                    bind(bean.instance, bean.name);
+                }
+                copied = true;
+            } finally {
+                twins.initializeBean(bean.instance, bean.name);
             }
-            twins.initializeBean(bean.instance, bean.name);
-        }
-
-        /** Returns the same update with the values that the environment has now. */
-        Update again() {
-            return new Update(bean, changes);
         }
     }
 

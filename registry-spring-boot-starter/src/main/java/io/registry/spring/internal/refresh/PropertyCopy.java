@@ -7,9 +7,13 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,51 +33,74 @@ final class PropertyCopy {
 
     private final Changes changes;
     private final List<Runnable> steps = new ArrayList<>();
-    private boolean complete = true;
+    private final Set<ConfigurationPropertyName> properties = new HashSet<>();
+    private final Set<ConfigurationPropertyName> unreadable = new HashSet<>();
 
     /** Plans the copy, and changes nothing. */
     PropertyCopy(Changes changes, Object from, Object to, ConfigurationPropertyName name) {
         this.changes = changes;
-        for (Field field : injectedFields(to, changes)) {
-            Object value = ReflectionUtils.getField(field, from);
-            steps.add(() -> ReflectionUtils.setField(field, to, value));
-        }
+        ReflectionUtils.doWithFields(to.getClass(), field -> {
+            List<ConfigurationPropertyName> changed =
+                    keysOf(field).filter(changes::affect).toList();
+            if (!changed.isEmpty()) {
+                Object value = field.get(from);
+                properties.addAll(changed);
+                steps.add(() -> ReflectionUtils.setField(field, to, value));
+            }
+        });
         plan(from, to, name);
     }
 
-    /** Returns the fields whose {@code @Value} names a changed key. Spring Cloud's rebinding injects them again too. */
-    static List<Field> injectedFields(Object bean, Changes changes) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(bean.getClass(), fields::add, field -> {
-            Value value = field.getAnnotation(Value.class);
-            return value != null
-                    && PLACEHOLDER
-                            .matcher(value.value())
-                            .results()
-                            .anyMatch(key -> changes.affect(PropertyValues.name(key.group(1))))
-                    && field.trySetAccessible();
-        });
-        return fields;
+    /** Returns the keys of a bean's {@code @Value} fields. Spring Cloud's rebinding injects them again too. */
+    static Set<ConfigurationPropertyName> injectedKeys(Object bean) {
+        Set<ConfigurationPropertyName> keys = new HashSet<>();
+        ReflectionUtils.doWithFields(bean.getClass(), field -> keysOf(field).forEach(keys::add));
+        return keys;
     }
 
-    /** Whether no changed key belongs to a property. */
-    boolean isEmpty() {
-        return complete && steps.isEmpty();
+    private static Stream<ConfigurationPropertyName> keysOf(Field field) {
+        Value value = field.getAnnotation(Value.class);
+        return value == null || !field.trySetAccessible()
+                ? Stream.empty()
+                : PLACEHOLDER.matcher(value.value()).results().map(key -> PropertyValues.name(key.group(1)));
     }
 
-    /** False if a changed property has a setter, but neither a getter nor a field of its name. */
-    boolean isComplete() {
-        return complete;
+    /** Returns the changed properties. A key below the prefix need not belong to any. */
+    Set<ConfigurationPropertyName> properties() {
+        return properties;
     }
 
+    /** Returns those that are not copied, since they have a setter, but neither a getter nor a field of their name. */
+    Set<ConfigurationPropertyName> unreadable() {
+        return unreadable;
+    }
+
+    /** A setter may compare its value with another, as a minimum with a maximum, so failed ones run again after the rest. */
     void run() {
-        steps.forEach(Runnable::run);
+        List<Runnable> due = steps;
+        while (!due.isEmpty()) {
+            List<Runnable> failed = new ArrayList<>();
+            for (Runnable step : due) {
+                try {
+                    step.run();
+                } catch (RuntimeException e) {
+                    failed.add(step);
+                    if (failed.size() == due.size()) {
+                        throw e;
+                    }
+                }
+            }
+            due = failed;
+        }
     }
 
     @SuppressWarnings("unchecked") // both sides are the same property of the same class
     private void plan(Object from, Object to, ConfigurationPropertyName name) {
         if (from == to) {
             return;
+        }
+        if (to instanceof Map<?, ?> || to instanceof Collection<?>) {
+            properties.add(name);
         }
         if (to instanceof Map<?, ?> && from instanceof Map<?, ?> entries) {
             Map<Object, Object> map = (Map<Object, Object>) to;
@@ -127,13 +154,26 @@ final class PropertyCopy {
         }
         Optional<Field> field = getter.isPresent() ? Optional.empty() : field(type, property);
         Optional<Class<?>> held = getter.<Class<?>>map(Method::getReturnType).or(() -> field.map(Field::getType));
-        Object value = getter.map(method -> call(method, from))
-                .or(() -> field.map(found -> ReflectionUtils.getField(found, from)))
-                .orElse(null);
+        Function<Object, Optional<Object>> read = bean -> getter.map(method -> call(method, bean))
+                .or(() -> field.map(found -> ReflectionUtils.getField(found, bean)));
+        Object value = read.apply(from).orElse(null);
+        properties.add(name);
         held.flatMap(valueType -> setters.stream()
                         .filter(setter -> ClassUtils.isAssignable(setter.getParameterTypes()[0], valueType))
                         .findFirst())
-                .ifPresentOrElse(setter -> steps.add(() -> call(setter, to, value)), () -> complete = false);
+                .ifPresentOrElse(setter -> steps.add(() -> set(setter, to, value, read)), () -> unreadable.add(name));
+    }
+
+    private static void set(
+            Method setter, Object bean, @Nullable Object value, Function<Object, Optional<Object>> read) {
+        try {
+            call(setter, bean, value);
+        } catch (RuntimeException e) {
+            // A bean that refuses all changes once it runs also refuses the value that it has.
+            if (!Objects.equals(read.apply(bean).orElse(null), value)) {
+                throw e;
+            }
+        }
     }
 
     private static Stream<Method> methods(Class<?> type, String name, int parameters) {

@@ -1,39 +1,47 @@
 package io.registry.spring.internal.refresh;
 
-import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
+import java.net.BindException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.PropertyResolver;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -53,6 +61,9 @@ final class StagingScope extends RefreshScope {
     /** Bounded, since a caller that waits for a change may hold a lock that the change needs. */
     private static final Duration CHANGE_AWAITED = Duration.ofSeconds(10);
 
+    /** How long a replaced pool stays open, since callers use a connection after the call that returned it. */
+    private static final Duration CONNECTIONS_AWAITED = Duration.ofMinutes(1);
+
     /** The innermost instance that this thread is creating. */
     private static final ThreadLocal<Instance> CREATING = new ThreadLocal<>();
 
@@ -62,6 +73,8 @@ final class StagingScope extends RefreshScope {
         private final Set<String> scopedBeans = new HashSet<>();
         private final AtomicReference<@Nullable Runnable> destruction = new AtomicReference<>();
         private final Object bean;
+        /** Whether it has missed a change, and is still in use. */
+        private volatile boolean outdated;
 
         Instance(ObjectFactory<?> factory) {
             Instance outer = CREATING.get();
@@ -78,6 +91,7 @@ final class StagingScope extends RefreshScope {
         }
 
         void destroy() {
+            outdated = false;
             Runnable callback = destruction.getAndSet(null);
             if (callback != null) {
                 callback.run();
@@ -87,22 +101,32 @@ final class StagingScope extends RefreshScope {
 
     private final RefreshScope original;
     private final ConfigurableListableBeanFactory beans;
-    private final MutablePropertySources sources;
-    private final Reads reads = new Reads();
+    private final KeyReads reads;
 
     /** The instance that callers last got. */
     private final Map<String, Instance> latest = new ConcurrentHashMap<>();
     /** Instances of a successful change, until the original scope asks for them. */
     private final Map<String, Instance> ready = new ConcurrentHashMap<>();
+    /** The destruction callbacks of replaced pools. */
+    private final Set<Runnable> deferred = ConcurrentHashMap.newKeySet();
     /** Keeps callers from creating an instance out of an environment that is on trial. */
     private final ReentrantReadWriteLock trial = new ReentrantReadWriteLock();
 
     private volatile @Nullable Stage stage;
 
-    StagingScope(RefreshScope original, ConfigurableApplicationContext context) {
+    StagingScope(RefreshScope original, ConfigurableApplicationContext context, KeyReads reads) {
         this.original = original;
         this.beans = context.getBeanFactory();
-        this.sources = context.getEnvironment().getPropertySources();
+        this.reads = reads;
+        reads.shareWith(key -> {
+            Instance instance = CREATING.get();
+            if (instance != null) {
+                instance.keys.add(key);
+            }
+        });
+        if (beans instanceof DefaultSingletonBeanRegistry registry) {
+            registry.registerDisposableBean(StagingScope.class.getName(), () -> deferred.forEach(this::runDeferred));
+        }
     }
 
     @Override
@@ -148,11 +172,7 @@ final class StagingScope extends RefreshScope {
     }
 
     private Instance create(ObjectFactory<?> factory) {
-        synchronized (reads) {
-            if (sources.precedenceOf(reads) != 0) {
-                sources.addFirst(reads);
-            }
-        }
+        reads.listen();
         return new Instance(factory);
     }
 
@@ -176,11 +196,38 @@ final class StagingScope extends RefreshScope {
         return original.resolveContextualObject(key);
     }
 
-    /** Begins a change, once no caller is creating an instance. */
+    /** Whether this is a scoped bean whose instance has missed no change. */
+    boolean isCurrent(String name) {
+        Instance instance = latest.get(name);
+        return instance != null && !instance.outdated;
+    }
+
+    /** Lets the work that an instance has accepted outlast its replacement. */
+    private void retire(Instance old) {
+        Object bean = BeanTraits.target(old.bean);
+        if (bean instanceof ExecutorConfigurationSupport executor) {
+            executor.setWaitForTasksToCompleteOnShutdown(true);
+        } else if (BeanTraits.lendsConnections(bean)) {
+            Runnable callback = old.destruction.getAndSet(null);
+            if (callback != null) {
+                deferred.add(callback);
+                CompletableFuture.delayedExecutor(CONNECTIONS_AWAITED.toMillis(), TimeUnit.MILLISECONDS)
+                        .execute(() -> runDeferred(callback));
+            }
+        }
+    }
+
+    private void runDeferred(Runnable callback) {
+        if (deferred.remove(callback)) {
+            callback.run();
+        }
+    }
+
+    /** Begins a change, once no caller is creating an instance. The beans named in {@code skipped} keep theirs. */
     @SuppressWarnings("LockNotBeforeTry") // closing the stage unlocks
-    Stage open(Changes changes) {
+    Stage open(Changes changes, Set<String> skipped) {
         trial.writeLock().lock();
-        Stage opened = new Stage(changes);
+        Stage opened = new Stage(changes, skipped);
         stage = opened;
         return opened;
     }
@@ -190,18 +237,37 @@ final class StagingScope extends RefreshScope {
 
         private final Changes changes;
         private final Map<String, Instance> created = new LinkedHashMap<>();
-        private Set<String> updatedBeans = Set.of();
-        private boolean discarded;
+        private final Set<String> skipped;
+        /** The changed keys that each instance in use is made of; none for those that the change does not affect. */
+        private final Map<String, Set<ConfigurationPropertyName>> affected = new HashMap<>();
 
-        private Stage(Changes changes) {
+        private Predicate<String> replaceable = name -> true;
+
+        private Stage(Changes changes, Set<String> skipped) {
             this.changes = changes;
+            this.skipped = skipped;
+        }
+
+        /** Finds the instances that have read a changed key. */
+        void prepare() {
+            latest.forEach((name, instance) -> {
+                if (!EurekaClients.isPart(instance.bean)) {
+                    affected.put(name, changedKeys(name));
+                }
+            });
         }
 
         /** Creates the affected beans that are not made of any of these properties beans. */
-        void createIndependentOf(Set<String> updated) {
-            updatedBeans = updated;
-            due().filter(name -> latest.containsKey(name) && !usesUpdatedBean(name))
-                    .forEach(beans::getBean);
+        void createIndependentOf(Map<String, Set<ConfigurationPropertyName>> updated) {
+            Set<String> independent = new HashSet<>();
+            affected.forEach((name, keys) -> {
+                Set<ConfigurationPropertyName> indirect = changedProperties(name, updated);
+                keys.addAll(indirect);
+                if (indirect.isEmpty()) {
+                    independent.add(name);
+                }
+            });
+            due().filter(independent::contains).forEach(beans::getBean);
         }
 
         void createRest() {
@@ -219,11 +285,19 @@ final class StagingScope extends RefreshScope {
         }
 
         private boolean replaces(String name) {
-            return !discarded
-                    && (created.containsKey(name)
-                            || !latest.containsKey(name)
-                            || readsChangedKey(name)
-                            || usesUpdatedBean(name));
+            Instance old = latest.get(name);
+            return replaceable.test(name) && (old == null || (!keysOf(name).isEmpty() && !stays(name, old)));
+        }
+
+        /** The periodic tasks of a scheduler would end with it. */
+        private boolean stays(String name, Instance old) {
+            return skipped.contains(BeanTraits.publicName(name))
+                    || old.bean instanceof TaskScheduler
+                    || old.bean instanceof ScheduledExecutorService;
+        }
+
+        Set<ConfigurationPropertyName> keysOf(String name) {
+            return affected.getOrDefault(name, Set.of());
         }
 
         private Instance instance(String name, ObjectFactory<?> factory) {
@@ -235,17 +309,21 @@ final class StagingScope extends RefreshScope {
             return instance;
         }
 
-        private boolean readsChangedKey(String name) {
-            return parts(name).values().stream()
-                    .anyMatch(part -> keepsEnvironment(part)
-                            || part.keys.stream()
-                                    .map(PropertyValues::name)
-                                    .anyMatch(key -> !key.isEmpty() && changes.affect(key)));
+        private Set<ConfigurationPropertyName> changedKeys(String name) {
+            Set<ConfigurationPropertyName> keys = new HashSet<>();
+            for (Instance part : parts(name).values()) {
+                keys.addAll(changes.among(part.keys));
+                if (keepsEnvironment(part) && !EurekaClients.isPart(part.bean)) {
+                    keys.add(ConfigurationPropertyName.EMPTY);
+                }
+            }
+            return keys;
         }
 
-        private boolean usesUpdatedBean(String name) {
-            if (updatedBeans.isEmpty()) {
-                return false;
+        private Set<ConfigurationPropertyName> changedProperties(
+                String name, Map<String, Set<ConfigurationPropertyName>> updated) {
+            if (updated.isEmpty()) {
+                return Set.of();
             }
             Set<String> dependencies = new HashSet<>();
             Map<String, Instance> parts = parts(name);
@@ -256,13 +334,51 @@ final class StagingScope extends RefreshScope {
                     addDependencies(ScopedProxyUtils.getOriginalBeanName(part), dependencies);
                 }
             }
-            return !Collections.disjoint(dependencies, updatedBeans)
-                    || parts.entrySet().stream().anyMatch(part -> looksUpBeans(part.getKey(), part.getValue()));
+            boolean any = parts.entrySet().stream().anyMatch(part -> looksUpBeans(part.getKey(), part.getValue()));
+            return updated.entrySet().stream()
+                    .filter(bean -> any || dependencies.contains(bean.getKey()))
+                    .flatMap(bean -> bean.getValue().stream())
+                    .collect(Collectors.toSet());
+        }
+
+        /**
+         * Whether a bean has failed because its instance holds something exclusive, such as a port or a lock. A second
+         * instance then fails in the same way with the old values, which the environment must have again.
+         */
+        boolean conflictsWithItself(String name, Throwable failure) {
+            Instance old = latest.get(name);
+            Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+            if (old == null || !(cause instanceof BindException || BeanTraits.ownsResource(old.bean, beans))) {
+                return false;
+            }
+            replaceable = name::equals;
+            try {
+                beans.getBean(name);
+                return false;
+            } catch (BeansException e) {
+                return e.getMostSpecificCause().getClass() == cause.getClass();
+            } finally {
+                discard();
+            }
+        }
+
+        /** Returns the changed keys of each bean that got a new instance. */
+        Map<String, Set<ConfigurationPropertyName>> replaced() {
+            return created.keySet().stream().collect(Collectors.toMap(BeanTraits::publicName, this::keysOf));
+        }
+
+        void report(OutdatedBeans outdated) {
+            latest.forEach((name, instance) -> {
+                if (!created.containsKey(name) && !keysOf(name).isEmpty()) {
+                    instance.outdated = true;
+                    outdated.add(name, keysOf(name));
+                }
+            });
         }
 
         /** Destroys the new instances. */
         void discard() {
-            discarded = true;
+            replaceable = name -> false;
             created.values().forEach(Instance::destroy);
             created.clear();
         }
@@ -278,6 +394,9 @@ final class StagingScope extends RefreshScope {
                 Instance old = latest.get(name);
                 ready.put(name, instance);
                 try {
+                    if (old != null) {
+                        retire(old);
+                    }
                     if (ScopedProxyUtils.isScopedTarget(name)) {
                         original.refresh(name);
                     } else if (original.remove(name) != null && old != null) {
@@ -358,32 +477,5 @@ final class StagingScope extends RefreshScope {
         List<Field> fields = new ArrayList<>();
         ReflectionUtils.doWithFields(type, fields::add);
         return fields;
-    }
-
-    /** An empty source above all others, which therefore hears each key that the creation of an instance asks for. */
-    private static final class Reads extends EnumerablePropertySource<Object> {
-
-        Reads() {
-            super("registryRefreshScope");
-        }
-
-        @Override
-        public String[] getPropertyNames() {
-            return new String[0];
-        }
-
-        @Override
-        public boolean containsProperty(String key) {
-            return getProperty(key) != null;
-        }
-
-        @Override
-        public @Nullable Object getProperty(String key) {
-            Instance instance = CREATING.get();
-            if (instance != null) {
-                instance.keys.add(key);
-            }
-            return null;
-        }
     }
 }

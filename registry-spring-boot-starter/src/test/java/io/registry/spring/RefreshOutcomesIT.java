@@ -1,0 +1,264 @@
+package io.registry.spring;
+
+import static io.registry.spring.Applications.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.annotation.PreDestroy;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.web.server.autoconfigure.ServerProperties;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.gateway.route.RouteLocator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.util.Assert;
+
+/** Which outcome a change has for beans that do not simply take it. {@link RealBeansIT} has those of libraries. */
+@Tag("spring")
+class RefreshOutcomesIT extends WithImports {
+
+    private static final String ORDERS = "orders.properties";
+
+    static class Range implements InitializingBean {
+        volatile int from;
+        volatile int to = 100;
+        volatile String name = "";
+        volatile int starts;
+
+        public void setFrom(int from) {
+            Assert.isTrue(from <= to, "above the end");
+            this.from = from;
+        }
+
+        public void setTo(int to) {
+            this.to = to;
+        }
+
+        public void setName(String name) {
+            Assert.state(starts == 0, "sealed");
+            this.name = name;
+        }
+
+        @Override
+        public void afterPropertiesSet() {
+            starts++;
+            Assert.isTrue(from >= 0, "negative: " + from);
+        }
+    }
+
+    static class Once extends Range {
+        @Override
+        public void afterPropertiesSet() {
+            Assert.state(starts++ == 0, "already started");
+        }
+    }
+
+    static class Worker extends Range {
+        final ExecutorService thread = Executors.newSingleThreadExecutor();
+
+        @PreDestroy
+        void end() {
+            thread.shutdownNow();
+        }
+    }
+
+    static class Exclusive extends Scoped implements AutoCloseable {
+        private final Semaphore lock;
+
+        Exclusive(int size, Semaphore lock) {
+            super(size);
+            Assert.isTrue(size >= 0, "negative");
+            Assert.state(lock.tryAcquire(), "held");
+            this.lock = lock;
+        }
+
+        @Override
+        public void close() {
+            lock.release();
+        }
+    }
+
+    @EnableConfigurationProperties(ServerProperties.class)
+    static class Beans {
+        private final Semaphore lock = new Semaphore(1);
+
+        @Bean
+        @ConfigurationProperties("range")
+        Range range() {
+            return new Range();
+        }
+
+        @Bean
+        @ConfigurationProperties("once")
+        Once once() {
+            return new Once();
+        }
+
+        @Bean
+        @ConfigurationProperties("worker")
+        Worker worker() {
+            return new Worker();
+        }
+
+        @Bean
+        @RefreshScope
+        Exclusive exclusive(@Value("${slots:0}") int slots) {
+            return new Exclusive(slots, lock);
+        }
+
+        @Bean
+        @Lazy
+        String greeting(Environment environment) {
+            return environment.getProperty("word", "");
+        }
+
+        @Bean
+        @ConditionalOnProperty("sale.enabled")
+        String sale() {
+            return "sale";
+        }
+    }
+
+    private App startWith(String text, String... settings) {
+        publish(ORDERS, text);
+        return start(
+                application -> application.addPrimarySources(List.of(Beans.class)), "registry:" + ORDERS, settings);
+    }
+
+    /** Expects a text to be applied. Its status is complete once a change of only a comment has followed. */
+    private void change(App app, String text, String... restartNeeded) {
+        for (String each : List.of(text, text + "\n#")) {
+            int changes = logs.with("has changed").size();
+            int rejections = logs.with("keeping the old values").size();
+            publish(ORDERS, each);
+            await(text, () -> {
+                assertThat(logs.with("keeping the old values")).hasSize(rejections);
+                return logs.with("has changed").size() > changes;
+            });
+        }
+        assertThat(app.health().getDetails().getOrDefault("restartNeeded", List.of()))
+                .as(text)
+                .isEqualTo(List.of(restartNeeded));
+    }
+
+    @Test
+    void settersThatDependOnEachOtherFollowAndASealedBeanKeepsAllItsValues() {
+        App app = startWith("range.from=2\nrange.to=4");
+        Range range = app.context().getBean("range", Range.class);
+
+        change(app, "range.from=8\nrange.to=16");
+        assertThat(List.of(range.from, range.to)).containsExactly(8, 16);
+
+        change(app, "range.from=9\nrange.to=16\nrange.name=new\nshop.limit=2", "range");
+        change(app, "range.from=9\nrange.to=17\nrange.name=new\nshop.limit=2", "range");
+        assertThat(List.of(range.from, range.to, app.shop().limit)).containsExactly(8, 16, 2);
+
+        change(app, "range.from=8\nrange.to=16");
+        change(app, "range.from=1\nrange.to=2");
+        assertThat(List.of(range.from, range.to)).containsExactly(1, 2);
+    }
+
+    @Test
+    void beansThatCannotStartTwiceHoldBackNoOtherKey() {
+        App app = startWith("shop.limit=1");
+
+        change(app, "shop.limit=2\nonce.from=1\nworker.from=1\nslots=1", "exclusive", "once", "worker");
+
+        assertThat(app.shop().limit).isEqualTo(2);
+        assertThat(app.context().getBean(Once.class).from).isZero();
+        assertThat(app.context().getBean(Worker.class).thread.isShutdown()).isFalse();
+        assertThat(app.context().getBean(Exclusive.class).size()).isZero();
+
+        app.context()
+                .getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+                .refreshAll();
+        change(app, "slots=1");
+        assertThat(app.context().getBean(Exclusive.class).size()).isEqualTo(1);
+    }
+
+    @Test
+    void aValueThatWouldFailAStartIsRejectedWithBeanAndProperty() {
+        App app = startWith("shop.limit=1");
+
+        Map.of(
+                        "range.from=-4711", "bean=range property=range.from",
+                        "worker.from=x4711", "bean=worker property=worker.from",
+                        "slots=-4711", "bean=scopedTarget.exclusive property=slots",
+                        "logging.level.shop=x4711", "property=logging.level.shop")
+                .forEach((line, names) -> {
+                    publish(ORDERS, "shop.limit=2\n" + line);
+                    app.awaitHeldBack(names);
+                    assertThat(app.heldBack()).doesNotContain("4711");
+                    assertThat(app.shop().limit).isEqualTo(1);
+                    assertThat(app.health().getDetails()).doesNotContainKey("restartNeeded");
+                });
+    }
+
+    @Test
+    void whatOnlyAStartReadsIsNamedUntilItsValueIsBack() {
+        App app = startWith("word=a");
+        change(app, "word=b");
+        assertThat(app.context().getBean("greeting")).isEqualTo("b");
+
+        change(app, "word=a", "greeting");
+        change(app, "word=b\nsale.enabled=true", "beanDefinitions");
+        change(app, "word=b\nlogging.pattern.console=%m", "springBootLoggingSystem");
+        change(app, "word=b\nserver.port=1", "server-" + ServerProperties.class.getName());
+        change(app, "word=b");
+    }
+
+    @Test
+    void aScopedBeanCanBeListedAsNeverRefreshable() {
+        App app = startWith("size=1", "spring.cloud.refresh.never-refreshable=scoped");
+
+        change(app, "size=2", "scoped");
+
+        assertThat(app.context().getBean("scoped", Scoped.class).size()).isEqualTo(1);
+    }
+
+    @Test
+    void theRoutesOfAGatewayFollowWithoutARestart() {
+        String gateway = "spring.cloud.gateway.server.webflux.";
+        String route = gateway + "routes[0].predicates[0]=Path=/**\n" + gateway + "routes[0].uri=lb://";
+        publish(ORDERS, route + "stock");
+        App app = start(
+                application -> {
+                    application.addPrimarySources(List.of(Applications.Application.class));
+                    application.setWebApplicationType(WebApplicationType.REACTIVE);
+                },
+                "registry:" + ORDERS,
+                gateway + "enabled=true",
+                "server.port=0",
+                "server.address=127.0.0.1",
+                "registry.registration.enabled=false");
+
+        change(app, route + "billing");
+
+        RouteLocator routes = app.context().getBean(RouteLocator.class);
+        await(
+                "routed",
+                () -> routes.getRoutes()
+                        .toStream()
+                        .anyMatch(each -> each.getUri().toString().equals("lb://billing")));
+    }
+
+    @Test
+    void withoutARefreshPropertiesBeansAreNamed() {
+        publish(ORDERS, "shop.limit=1");
+        App app = start("registry:" + ORDERS, "spring.cloud.refresh.enabled=false");
+
+        change(app, "shop.limit=2", "shop-" + Shop.class.getName());
+    }
+}
