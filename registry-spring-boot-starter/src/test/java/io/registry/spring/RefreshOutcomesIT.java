@@ -35,7 +35,7 @@ class RefreshOutcomesIT extends WithImports {
         volatile int from;
         volatile int to = 100;
         volatile String name = "";
-        volatile int starts;
+        volatile boolean started;
 
         public void setFrom(int from) {
             Assert.isTrue(from <= to, "above the end");
@@ -47,13 +47,13 @@ class RefreshOutcomesIT extends WithImports {
         }
 
         public void setName(String name) {
-            Assert.state(starts == 0, "sealed");
+            Assert.state(!started, "sealed");
             this.name = name;
         }
 
         @Override
         public void afterPropertiesSet() {
-            starts++;
+            started = true;
             Assert.isTrue(from >= 0, "negative: " + from);
         }
     }
@@ -61,7 +61,8 @@ class RefreshOutcomesIT extends WithImports {
     static class Once extends Range {
         @Override
         public void afterPropertiesSet() {
-            Assert.state(starts++ == 0, "already started");
+            Assert.state(!started, "already started");
+            started = true;
         }
     }
 

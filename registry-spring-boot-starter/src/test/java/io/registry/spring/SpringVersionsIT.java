@@ -7,19 +7,11 @@ import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.model.Instance;
 import io.registry.client.RegistryClient;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.SpringApplication;
@@ -31,14 +23,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** An application of Spring Boot 3.5 is registered, reports its health, follows an entry and leaves in order, as those of 4 do. */
+/** With the oldest and the newest Spring, an application is registered, reports its health, follows an entry and leaves in order. */
 @Tag("spring")
-class SpringBoot3IT {
-
-    /** What the starter brings; all of Spring is the application's. */
-    private static final Pattern OWN = Pattern.compile(
-            ".*(/classes|/test-classes|/registry-[^/]*\\.jar|/io/(grpc|perfmark)/.*|/com/google/.*|/org/jspecify/.*"
-                    + "|/tools/jackson/core/jackson-core/.*)");
+class SpringVersionsIT {
 
     /** Runs in a process of its own. */
     static final class Main {
@@ -91,9 +78,10 @@ class SpringBoot3IT {
         }
     }
 
-    @Test
-    void anApplicationOfSpringBoot3IsFoundAndLeaves(@TempDir Path directory) throws Exception {
-        assertFoundAndLeaves(directory, "--spring.main.banner-mode=off");
+    @ParameterizedTest
+    @EnumSource
+    void anApplicationIsFoundAndLeaves(SpringVersion version, @TempDir Path directory) throws Exception {
+        assertFoundAndLeaves(version, directory, "--spring.main.banner-mode=off");
     }
 
     @Tag("long")
@@ -101,22 +89,17 @@ class SpringBoot3IT {
     @ValueSource(strings = {"--management.server.port=0", "--spring.main.lazy-initialization=true"})
     void anApplicationWithAManagementPortOrLazyBeansIsFoundAndLeaves(String setting, @TempDir Path directory)
             throws Exception {
-        assertFoundAndLeaves(directory, setting);
+        assertFoundAndLeaves(SpringVersion.OLDEST, directory, setting);
     }
 
-    private static void assertFoundAndLeaves(Path directory, String setting) throws Exception {
-        String classPath = classPath(directory);
-        assertThat(classPath).contains("spring-boot-3.5").doesNotContain("spring-boot-4");
+    private static void assertFoundAndLeaves(SpringVersion version, Path directory, String setting) throws Exception {
+        String classPath = version.classPath(directory);
         Path output = directory.resolve("output");
         ConfigService editor =
                 RegistryClient.builder().serverAddr(SERVER.serverAddr()).buildConfig();
         editor.publishConfig("older.properties", "", "word=grüß\nplain.text=old", "properties");
-        Process application = run(
+        Process application = SpringVersion.java(
                 output,
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
                 classPath,
                 Main.class.getName(),
                 setting,
@@ -135,7 +118,9 @@ class SpringBoot3IT {
                 NamingService naming =
                         RegistryClient.builder().serverAddr(SERVER.serverAddr()).build()) {
             Applications.await("registered", () -> {
-                assertThat(application.isAlive()).as(() -> text(output)).isTrue();
+                assertThat(application.isAlive())
+                        .as(() -> SpringVersion.text(output))
+                        .isTrue();
                 return !naming.selectInstances("older", true).isEmpty();
             });
             Instance found = naming.selectOneHealthyInstance("older");
@@ -179,49 +164,6 @@ class SpringBoot3IT {
             assertThat(naming.selectInstances("older", true)).isEmpty();
         } finally {
             application.destroyForcibly();
-        }
-    }
-
-    /** Returns that of the application: Spring of another generation, resolved by the Maven that runs the build. */
-    private static String classPath(Path directory) throws Exception {
-        Path result = directory.resolve("classpath");
-        String home = System.getProperty("foreign.maven-home", "");
-        List<String> command = new ArrayList<>(List.of(
-                home.isEmpty() ? "mvn" : Path.of(home, "bin", "mvn").toString(),
-                "-B",
-                "-q",
-                "-f",
-                Path.of("src", "test", "resources", "boot3", "pom.xml").toString(),
-                "org.apache.maven.plugins:maven-dependency-plugin:"
-                        + System.getProperty("foreign.dependency-plugin", "3.8.1") + ":build-classpath",
-                "-Dmdep.outputFile=" + result));
-        String repository = System.getProperty("foreign.local-repository", "");
-        if (!repository.isEmpty()) {
-            command.add("-Dmaven.repo.local=" + repository);
-        }
-        Path output = directory.resolve("maven");
-        assertThat(run(output, command.toArray(String[]::new)).waitFor())
-                .as(() -> text(output))
-                .isZero();
-        return Stream.concat(
-                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                                .filter(entry -> OWN.matcher(entry).matches()),
-                        Stream.of(Files.readString(result).strip()))
-                .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    private static Process run(Path output, String... command) throws IOException {
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-    }
-
-    private static String text(Path output) {
-        try {
-            return Files.readString(output);
-        } catch (IOException e) {
-            return e.toString();
         }
     }
 }
