@@ -6,8 +6,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Tracks a node from start until it is settled. The node waits briefly for its peers, restores saved records unless a
- * peer is settled, and becomes ready once it has loaded the peers' records. After a process pause it loads again and
+ * Tracks a node from start until it is settled. The node waits briefly for its peers, restores saved records unless the
+ * cluster lives, and becomes ready once it has loaded the peers' records. After a process pause it loads again and
  * keeps the records it has.
  *
  * <p><b>Threading:</b> runs on the loop, except for {@link #isBehind}.
@@ -98,13 +98,17 @@ final class Bootstrap<D> {
         return !reloading && nowMillis - startMillis < deadlineMillis;
     }
 
-    /** Returns the saved records once, when it is time to restore them; none if a peer is settled. */
-    Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allPeersSeen, boolean settledPeer) {
-        if (decided || !(settledPeer || allPeersSeen || hasWaited(nowMillis))) {
+    /**
+     * Returns the saved records once, when it is time to restore them.
+     *
+     * @param clusterLives whether a peer is settled or a majority is ready. They know better, so nothing is restored
+     */
+    Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allPeersSeen, boolean clusterLives) {
+        if (decided || !(clusterLives || allPeersSeen || hasWaited(nowMillis))) {
             return List.of();
         }
         decided = true;
-        Collection<SavedRecord<D>> all = settledPeer ? List.of() : saved;
+        Collection<SavedRecord<D>> all = clusterLives ? List.of() : saved;
         saved = List.of();
         return all;
     }

@@ -93,9 +93,9 @@ public final class DistroProtocol<K, D> {
      * at once.
      *
      * @param members all configured members, including this node
-     * @param saved records saved before the restart, restored as orphans unless a peer is settled. If nothing replaces
-     *     them they expire locally without a tombstone, so a live owner can still resend them. Outdated records and
-     *     tombstones are skipped
+     * @param saved records saved before the restart, restored as orphans unless a peer is settled or a majority is
+     *     ready. If nothing replaces them they expire locally without a tombstone, so a live owner can still resend
+     *     them. Outdated records and tombstones are skipped
      */
     public void start(Collection<NodeId> members, Collection<SavedRecord<D>> saved) {
         bootstrap.keep(saved);
@@ -397,11 +397,11 @@ public final class DistroProtocol<K, D> {
 
     /**
      * Returns how long a record may last if it is saved now and restored, or null for one owner lease. An orphan that
-     * came from disk has what remains of its lease, and a heartbeat client at least its delete timeout.
+     * came from disk or a peer has what remains of its lease, and a heartbeat client at least its delete timeout.
      */
     public @Nullable Duration restoredLeaseLeft(ClientId client) {
         Orphan orphan = replica.orphan(client);
-        if (orphan != null && orphan.reason() == Reason.RESTORED) {
+        if (orphan != null && (orphan.reason() == Reason.RESTORED || orphan.reason() == Reason.REPORTED_BY_PEER)) {
             return Duration.ofMillis(Math.max(0, orphan.deadlineMillis() - node.nowMillis()));
         }
         DistroRecord<D> alive = store.find(client);

@@ -467,7 +467,11 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         boolean loaded = snapshots.stream()
                 .filter(Member::up)
                 .allMatch(member -> view(member.id()).isLoaded());
-        for (SavedRecord<D> saved : bootstrap.restoreNow(now(), allPeersSeen, settledPeer)) {
+        long readyPeers = snapshots.stream()
+                .filter(member -> member.up() && member.state().isReady())
+                .count();
+        boolean clusterLives = settledPeer || 2 * readyPeers > snapshots.size() + 1;
+        for (SavedRecord<D> saved : bootstrap.restoreNow(now(), allPeersSeen, clusterLives)) {
             listener.guard(saved.record().client(), () -> restore(saved));
         }
         if (bootstrap.readyNow(now(), allPeersSeen, settledPeer, loaded || !node.isEnabled(Rule.LOAD_BEFORE_READY))) {

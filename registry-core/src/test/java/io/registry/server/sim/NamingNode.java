@@ -18,7 +18,7 @@ final class NamingNode implements Troubled.Machine {
     private final NodeId id;
     private final SimClock.Wall wall;
     private long incarnation;
-    private KeptOnDisk<ClientData> snapshot = new KeptOnDisk<>(0, List.of());
+    private KeptOnDisk<ClientData> snapshot = new KeptOnDisk<>(List.of());
     private @Nullable NodeProcess process;
 
     NamingNode(NamingWorld world, NodeId id, long wrongByMillis) {
@@ -96,12 +96,12 @@ final class NamingNode implements Troubled.Machine {
 
     /** Writes the snapshot. */
     void keep(DistroProtocol<ServiceKey, ClientData> protocol) {
-        snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease(), wall.millis());
+        snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease());
     }
 
     private void start(boolean warm) {
         incarnation++;
-        List<SavedRecord<ClientData>> kept = warm ? snapshot.left(wall.millis()) : List.of();
+        List<SavedRecord<ClientData>> kept = warm ? snapshot.records() : List.of();
         world.trace().note(id, "start", "incarnation " + incarnation + " with " + kept.size() + " kept", incarnation);
         NodeProcess born = new NodeProcess(world, this, incarnation);
         process = born;

@@ -18,7 +18,7 @@ public final class SimNode implements Troubled.Machine {
     private final NodeId id;
     private final SimClock.Wall wall;
     private long incarnation;
-    private KeptOnDisk<Parts> snapshot = new KeptOnDisk<>(0, List.of());
+    private KeptOnDisk<Parts> snapshot = new KeptOnDisk<>(List.of());
     private @Nullable NodeLife life;
 
     SimNode(SimWorld world, NodeId id, long wrongByMillis) {
@@ -94,7 +94,7 @@ public final class SimNode implements Troubled.Machine {
 
     /** Starts a process with what is left of the snapshot's lease. */
     public void startWarm() {
-        start(snapshot.left(wall.millis()));
+        start(snapshot.records());
     }
 
     /** Kills the process: no word to anybody, and no last snapshot. */
@@ -110,7 +110,7 @@ public final class SimNode implements Troubled.Machine {
 
     /** Writes the snapshot. */
     void keep(DistroProtocol<String, Parts> protocol) {
-        snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease(), wall.millis());
+        snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease());
     }
 
     private void start(List<SavedRecord<Parts>> kept) {

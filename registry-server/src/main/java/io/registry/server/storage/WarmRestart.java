@@ -19,8 +19,10 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -45,6 +47,12 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     /** Any change rewrites the whole file, so a large one is written less often: at about 4 MB/s on average. */
     private static final int BYTES_PER_MILLI = 4_000;
 
+    /** After a longer outage, too many of the saved addresses may be dead or belong to other services. */
+    private static final Duration OUTAGE_MAX = Duration.ofHours(1);
+
+    /** How often the rest of restored leases is saved. A crash adds no more than this to them. */
+    private static final Duration COUNTDOWN_INTERVAL = Duration.ofSeconds(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(WarmRestart.class);
 
     private final Path file;
@@ -57,6 +65,9 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private final Executor writer;
     private boolean begun;
     private long snapshotMillis;
+
+    /** When records were loaded, if any were. */
+    private volatile @Nullable Long loadedMillis;
 
     /** Whether there are unsaved changes. */
     private volatile boolean changed;
@@ -104,8 +115,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         try {
             // Check the age before reading the file, which may be as large as the heap.
             age = clock.wallMillis() - renewedMillis(writtenMillis());
-            if (age > lease.toMillis()) {
-                LOG.info("snapshot too old, ignored: age={}ms (expected: at most {})", age, lease);
+            // The last renewal can precede the outage by half a lease and an interval.
+            Duration ageMax = OUTAGE_MAX.plus(lease.dividedBy(2)).plus(interval);
+            if (age > ageMax.toMillis()) {
+                LOG.info("snapshot too old, ignored: age={}ms (expected: at most {})", age, ageMax);
                 return List.of();
             }
             records = SnapshotCodec.decode(Files.readAllBytes(file));
@@ -120,6 +133,11 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
                 records.size(),
                 age,
                 lease);
+        if (!records.isEmpty()) {
+            loadedMillis = clock.monotonicMillis();
+            // The file is outdated even if nothing of it is restored.
+            loop.post(this::markChanged);
+        }
         return records;
     }
 
@@ -147,21 +165,30 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.ServiceChanged) {
-            changed = true;
-            if (!begun) {
-                begun = true;
-                scheduleSnapshot();
-            }
+            markChanged();
+        }
+    }
+
+    private void markChanged() {
+        changed = true;
+        if (!begun) {
+            begun = true;
+            scheduleSnapshot();
         }
     }
 
     /** Also renews an unchanged snapshot periodically, so that it has not expired if an idle node is killed. */
     private void scheduleSnapshot() {
-        loop.after(interval, () -> {
+        Long loaded = loadedMillis;
+        boolean countsDown = loaded != null && clock.monotonicMillis() - loaded < lease.toMillis();
+        loop.after(countsDown ? Collections.min(List.of(interval, COUNTDOWN_INTERVAL)) : interval, () -> {
             // Reschedule first, so that a failure below does not stop the timer.
             scheduleSnapshot();
             long now = clock.monotonicMillis();
-            if (!writing && isDue(now - snapshotMillis)) {
+            if (countsDown && distro.orphanCount() > 0) {
+                changed = true;
+            }
+            if (!writing && !isRestoring() && isDue(now - snapshotMillis)) {
                 List<SavedRecord<ClientData>> records = snapshot();
                 boolean mayRenew = !changed;
                 changed = false;
@@ -172,6 +199,11 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         });
     }
 
+    /** Whether the loaded records may be missing from the store, so that a snapshot would lose them. */
+    private boolean isRestoring() {
+        return loadedMillis != null && !distro.isReady() && !distro.isBehind();
+    }
+
     private boolean isDue(long ageMillis) {
         Written last = written;
         return ageMillis >= lease.toMillis() / 2
@@ -180,10 +212,11 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     /** Writes the final snapshot at shutdown and waits until it is on disk. */
     public void writeNow() {
-        CompletableFuture<List<SavedRecord<ClientData>>> records = new CompletableFuture<>();
+        CompletableFuture<Optional<List<SavedRecord<ClientData>>>> records = new CompletableFuture<>();
         // Post a task: an overloaded event loop would reject a command.
-        loop.post(() -> records.complete(snapshot()));
-        records.thenAcceptAsync(all -> write(all, false), writer).join();
+        loop.post(() -> records.complete(isRestoring() ? Optional.empty() : Optional.of(snapshot())));
+        records.thenAcceptAsync(taken -> taken.ifPresent(all -> write(all, false)), writer)
+                .join();
     }
 
     private List<SavedRecord<ClientData>> snapshot() {

@@ -32,7 +32,7 @@ abstract class RestartContract {
 
     private static final Duration SOON = Duration.ofSeconds(15);
 
-    /** Longer than a start takes on a busy machine: what is older than the lease is not restored. */
+    /** Longer than a start takes on a busy machine. */
     private static final String LEASE = "--registry.distro.owner-lease=25s";
 
     private static final Duration LEASE_IS_OVER = Duration.ofSeconds(90);

@@ -15,26 +15,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WarmRestartTest {
 
     private static final Duration LEASE = Duration.ofSeconds(60);
+    private static final Duration TOO_LONG = Duration.ofMinutes(61);
 
     @TempDir
     private Path directory;
 
     private final ServiceKey orders = service("orders");
 
-    @Test
-    void aRestartedNodeShowsItsInstancesUntilTheLeaseEnds() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 60})
+    void aRestartedNodeShowsItsInstancesUntilTheLeaseEnds(int outageMinutes) throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
 
         CoreFixture after = new CoreFixture();
+        after.time.advance(Duration.ofMinutes(outageMinutes));
         after.start(keeper(after).load());
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
         after.time.advance(LEASE.minusMillis(1));
@@ -45,18 +51,59 @@ class WarmRestartTest {
     }
 
     @Test
-    void aNodeThatIsKilledAfterAQuietHourShowsItsInstances() throws IOException {
+    void aNodeThatIsKilledAfterTwoQuietHoursShowsItsInstances() throws IOException {
         CoreFixture before = new CoreFixture();
         WarmRestart keeper = keeper(before);
         before.witness = keeper;
         register(before.connect("old"), before, 80);
 
-        before.time.advance(Duration.ofHours(1));
+        before.time.advance(Duration.ofHours(2));
         CoreFixture after = new CoreFixture();
-        after.time.advance(Duration.ofHours(1));
+        after.time.advance(Duration.ofHours(2));
         after.start(keeper(after).load());
 
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 30})
+    void aCrashLoopUsesUpTheLease(int lifeSeconds) throws IOException {
+        idleNode();
+
+        for (int served = 0; served <= LEASE.toSeconds(); served += lifeSeconds) {
+            CoreFixture core = new CoreFixture();
+            WarmRestart keeper = keeper(core);
+            core.witness = keeper;
+            core.start(keeper.load());
+
+            assertThat(core.shown(orders)).as("after %d s", served).hasSize(served < LEASE.toSeconds() ? 1 : 0);
+            core.time.advance(Duration.ofSeconds(lifeSeconds));
+        }
+    }
+
+    @Test
+    void aNodeThatStopsBeforeItHasRestoredKeepsItsSnapshot() throws IOException {
+        idleNode();
+        CoreFixture waiting = new CoreFixture();
+        WarmRestart keeper = keeper(waiting);
+        keeper.load();
+
+        waiting.time.advance(Duration.ofSeconds(20));
+        keeper.writeNow();
+
+        assertThat(loadAt(LEASE)).hasSize(1);
+    }
+
+    @Test
+    void aSnapshotThatWasPassedOverIsReplaced() throws IOException {
+        idleNode();
+        CoreFixture member = new CoreFixture();
+        keeper(member).load();
+
+        member.start(List.of());
+        member.time.advance(Duration.ofSeconds(10));
+
+        assertThat(loadAt(LEASE)).isEmpty();
     }
 
     @Test
@@ -70,11 +117,11 @@ class WarmRestartTest {
     }
 
     @Test
-    void aRenewedSnapshotExpiresOneLeaseAfterTheNodeDied() throws IOException {
+    void aRenewedSnapshotExpiresAnHourAfterTheNodeDied() throws IOException {
         idleNode().time.advance(Duration.ofHours(1));
 
-        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30))).hasSize(1);
-        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30).plus(LEASE))).isEmpty();
+        assertThat(loadAt(Duration.ofHours(2).plusSeconds(15))).hasSize(1);
+        assertThat(loadAt(Duration.ofHours(2).plus(LEASE))).isEmpty();
     }
 
     @Test
@@ -87,7 +134,7 @@ class WarmRestartTest {
 
         Files.write(file, older);
 
-        assertThat(loadAt(Duration.ofHours(1).plusSeconds(30))).isEmpty();
+        assertThat(loadAt(TOO_LONG)).isEmpty();
     }
 
     @Test
@@ -238,12 +285,12 @@ class WarmRestartTest {
     }
 
     @Test
-    void aFileOlderThanTheLeaseIsPassedOver() throws IOException {
+    void aFileOlderThanAnHourIsPassedOver() throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
         CoreFixture after = new CoreFixture();
-        after.time.advance(LEASE.plusSeconds(1));
+        after.time.advance(TOO_LONG);
 
         after.start(keeper(after).load());
 
@@ -261,7 +308,7 @@ class WarmRestartTest {
             larger.setLength(3L << 30);
         }
         CoreFixture after = new CoreFixture();
-        after.time.advance(LEASE.plusSeconds(1));
+        after.time.advance(TOO_LONG);
 
         assertThat(keeper(after).load()).isEmpty();
         assertThat(file).exists();

@@ -27,7 +27,7 @@ class WarmRestartIT {
     private static final String SERVICE = "svc";
     private static final String SNAPSHOT = "ephemeral.snapshot";
 
-    /** Far longer than a restart takes on a busy machine: what is older than the lease is not restored. */
+    /** Far longer than a restart takes on a busy machine. */
     private static final Duration LEASE = Duration.ofSeconds(90);
 
     private final TestServer server = TestServer.fork(
@@ -110,7 +110,6 @@ class WarmRestartIT {
     void aDamagedSnapshotIsSetAsideAndTheStartGoesOn() throws IOException {
         List<UnaryOperator<byte[]>> damages =
                 List.of(whole -> new byte[0], whole -> Arrays.copyOf(whole, whole.length / 2), WarmRestartIT::flipped);
-        // A new snapshot each time: one that is older than the lease is not read.
         for (UnaryOperator<byte[]> damage : damages) {
             try (NamingClient client = NamingClient.on(server.port())) {
                 ok("InstanceResponse", client.register(SERVICE, "10.0.0.1", 1));

@@ -1,0 +1,90 @@
+package io.registry.distro.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What members restore from their disks. The lease is 30 s here, and a client that "dies" never returns. */
+class OutageTest {
+
+    private final Scenario story = Scenario.of(3)
+            .connect("live", "a", "orders")
+            .connect("dead", "b", "orders")
+            .beats("silent", "a")
+            .after(20);
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 80, 3_600})
+    void savedInstancesStayForOneLeaseAfterAnOutage(int seconds) {
+        outage(seconds).restartWarm("a").restartWarm("b").restartWarm("c");
+
+        story.neverWithout("live", 28);
+        assertThat(story.shownEverywhere()).containsExactly("dead", "live", "silent");
+
+        assertThat(story.after(5).shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
+    void aMemberThatReturnsToALivingClusterRevivesNothing() {
+        story.crash("c").closes("dead").dies("silent").after(1_800);
+
+        story.restartWarm("c").untilReady("c");
+
+        assertThat(story.shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
+    void aMemberThatReturnsJustAfterTheOthersRevivesNothing() {
+        story.crash("c").closes("dead").dies("silent").after(1_800);
+        story.crash("a").crash("b").after(80).restartWarm("a").restartWarm("b").after(10);
+
+        story.restartWarm("c").untilReady("c");
+
+        assertThat(story.shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
+    void aFirstMemberWithoutASnapshotDoesNotKeepTheOthersFromRestoring() {
+        outage(80).restart("a").after(10).restartWarm("b").after(10);
+
+        story.restartWarm("c").untilReady("c");
+
+        assertThat(story.shown("b")).contains("dead", "silent");
+        assertThat(story.shown("c")).contains("dead", "silent");
+    }
+
+    @Test
+    void repeatedOutagesExtendNothing() {
+        // The last member gets its records from the others, and is the first to restore them next time.
+        outage(80).restartWarm("a").restartWarm("b").after(10).restart("c").after(11);
+        story.crash("a").crash("b").crash("c").after(600);
+
+        story.restartWarm("c").after(6).restartWarm("a").restartWarm("b").after(2);
+        assertThat(story.shownEverywhere()).contains("dead", "silent");
+
+        assertThat(story.after(17).shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
+    void aRollingRestartAfterAnOutageExtendsNothing() {
+        outage(80).restartWarm("a").restartWarm("b").restartWarm("c");
+
+        story.after(6).crash("a").restartWarm("a");
+        story.after(6).crash("b").restartWarm("b");
+        story.after(6).crash("c").restartWarm("c");
+
+        assertThat(story.after(10).shownEverywhere()).contains("dead", "silent");
+        assertThat(story.after(5).shownEverywhere()).containsExactly("live");
+    }
+
+    private Scenario outage(int seconds) {
+        return story.crash("a")
+                .crash("b")
+                .crash("c")
+                .dies("dead")
+                .dies("silent")
+                .after(seconds);
+    }
+}
