@@ -59,11 +59,18 @@ final class Responder {
         return networks.contains(from);
     }
 
-    /** Returns null if there is no reply. */
+    boolean isReady() {
+        return isReady.getAsBoolean();
+    }
+
+    /**
+     * Returns null if there is no reply. An unready member gives none, not even to a forwarder's health check for another
+     * domain: CoreDNS and dnsmasq pass an error on, but after silence every resolver asks the next member.
+     */
     byte @Nullable [] respond(byte[] bytes, InetAddress from, Transport transport) {
         Query query = Query.parse(bytes);
-        if (query == null) {
-            counts.count(0, Result.DROPPED);
+        if (query == null || !isReady()) {
+            counts.count(query == null ? 0 : query.type(), Result.DROPPED);
             return null;
         }
         try {
@@ -95,8 +102,7 @@ final class Responder {
         if (transfer || question.getDClass() != DClass.IN || !zone.contains(question.getName())) {
             return error(query, Result.REFUSED);
         }
-        // Not NXDOMAIN, which resolvers would cache instead of asking another member.
-        return isReady.getAsBoolean() ? answer(query, question, from, transport) : error(query, Result.SERVFAIL);
+        return answer(query, question, from, transport);
     }
 
     private byte[] error(Query query, Result result) {

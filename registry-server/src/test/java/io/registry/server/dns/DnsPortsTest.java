@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.model.Instance;
+import io.registry.server.core.command.Readiness;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
 import java.io.DataInputStream;
@@ -69,6 +70,19 @@ class DnsPortsTest {
             assertThatThrownBy(() -> open(TcpPort.Limits.DEFAULTS))
                     .hasMessage("registry.dns.port: " + taken.getLocalPort());
         }
+    }
+
+    @Test
+    void aMemberThatIsNotReadyClosesTheConnection() throws IOException {
+        open(TcpPort.Limits.DEFAULTS);
+        Socket socket = ask(connect());
+
+        dns.core.readiness.enter(Readiness.Phase.STARTING);
+        socket.getOutputStream().write(frames("orders", Type.A, 1));
+
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        dns.core.readiness.enter(Readiness.Phase.UP);
+        ask(connect());
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.registry.server.dns;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.testkit.Await;
@@ -13,24 +13,24 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the recipes of {@code docs/dns.md} with the real programs, which listen and ask on loopback only. */
 @Tag("routing")
@@ -44,12 +44,10 @@ class DnsRecipesIT {
     private static TestServer server;
     private static Http http;
 
-    private final int port = Ports.free();
     private final List<HttpServer> backends = new ArrayList<>();
-    private @Nullable Process program;
 
-    @TempDir
-    Path directory;
+    @AutoClose
+    private DnsRecipe.@Nullable Running program;
 
     @BeforeAll
     static void start() {
@@ -69,95 +67,63 @@ class DnsRecipesIT {
     }
 
     @AfterEach
-    void end() throws InterruptedException {
-        if (program != null) {
-            program.destroy();
-            program.waitFor();
-        }
+    void end() {
         backends.forEach(backend -> backend.stop(0));
     }
 
     @Test
     void nginxFollowsAScaleOutAndADrain() throws IOException {
-        Program nginx = Program.assume("nginx");
-        String version = nginx.output("-v").replaceFirst("(?s).*?/([0-9.]+).*", "$1");
-        int[] numbers =
-                Stream.of(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
-        assumeTrue(Arrays.compare(numbers, new int[] {1, 27, 3}) >= 0, "nginx " + version + " is older than 1.27.3");
-        String paths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                .map(kind -> kind + "_temp_path " + kind + ";")
-                .collect(Collectors.joining(" "));
-        // Started by root, nginx would look for the group "nobody", which Debian lacks. Others get a warning.
-        String config = "user root; daemon off; pid pid; events {} http { access_log off; " + paths + "\n"
-                + recipe("nginx").replace("orders.registry", "nginx.registry") + "}";
-
-        run(nginx, config, "-p", directory.toString(), "-e", "stderr", "-c");
+        run(DnsRecipe.NGINX, "nginx");
 
         assertFollows("nginx", "127.0.2.");
     }
 
     @Test
     void haproxyFollowsAScaleOutAndADrain() throws IOException {
-        runHaproxy("haproxy");
+        run(DnsRecipe.HAPROXY, "haproxy");
 
         assertFollows("haproxy", "127.0.3.");
     }
 
     @Test
     void haproxyCallsAEurekaInstanceThatHasAHostName() throws IOException {
-        runHaproxy("cart");
+        run(DnsRecipe.HAPROXY, "cart");
 
         registerOverEureka("cart", "127.0.5.1", backend("127.0.5.1"));
 
         awaitCalled("127.0.5.1");
     }
 
-    private void runHaproxy(String service) throws IOException {
-        String config = "defaults\n mode http\n timeout connect 5s\n timeout client 30s\n timeout server 30s\n"
-                + recipe("HAProxy").replace("orders.registry", service + ".registry");
-        run(Program.assume("haproxy"), config, "-db", "-f");
+    @ParameterizedTest
+    @EnumSource(names = {"NGINX", "HAPROXY"})
+    void aProxyRepeatsAGetThatTimesOutButNoPost(DnsRecipe proxy) throws IOException {
+        String service = "frozen-" + proxy.name().toLowerCase(Locale.ROOT);
+        String[] ips = {serve(service, "127.0.7.1", 1), serve(service, "127.0.7.2", 1)};
+        Map<String, Integer> arrivals = new ConcurrentHashMap<>();
+        for (HttpServer backend : backends) {
+            backend.createContext("/hangs-once", exchange -> {
+                if (arrivals.merge(exchange.getRequestMethod(), 1, Integer::sum) > 1) {
+                    exchange.sendResponseHeaders(204, -1);
+                    exchange.close();
+                }
+            });
+        }
+        run(proxy, service);
+        awaitCalled(ips);
+        Http proxied = Http.at("http://127.0.0.1:" + requireNonNull(program).port());
+
+        proxied.get("/hangs-once").expect(204);
+        proxied.post("/hangs-once").expect(504);
+
+        assertThat(arrivals).isEqualTo(Map.of("GET", 2, "POST", 1));
     }
 
-    @Test
-    void coreDnsForwards() throws IOException {
-        String config = recipe("CoreDNS").replace(" {", ":" + port + " {\n bind 127.0.0.1");
+    @ParameterizedTest
+    @EnumSource(names = {"COREDNS", "DNSMASQ", "UNBOUND"})
+    void aResolverForwards(DnsRecipe resolver) throws IOException {
+        run(resolver, "orders");
 
-        run(Program.assume("coredns"), config, "-conf");
-
-        assertForwards();
-    }
-
-    @Test
-    void dnsmasqForwards() throws IOException {
-        String config = "no-resolv\nno-hosts\nbind-interfaces\nlisten-address=127.0.0.1\nport=" + port + "\n";
-
-        run(Program.assume("dnsmasq"), config + recipe("dnsmasq"), "--no-daemon", "-C");
-
-        assertForwards();
-    }
-
-    /** It asks for each parent of a name first, and mixes the case of the letters. */
-    @Test
-    void aStrictUnboundForwards() throws IOException {
-        String config = """
-                server:
-                    interface: 127.0.0.1@%d
-                    outgoing-interface: 127.0.0.1
-                    do-ip6: no
-                    local-zone: "." refuse
-                    local-zone: "registry.internal." transparent
-                    module-config: "iterator"
-                    qname-minimisation-strict: yes
-                    use-caps-for-id: yes
-                    username: ""
-                    chroot: ""
-                    pidfile: ""
-                    use-syslog: no
-                """.formatted(port);
-
-        run(Program.assume("unbound"), config + recipe("unbound"), "-d", "-c");
-
-        assertForwards();
+        assertForwards(requireNonNull(program).port());
     }
 
     @Test
@@ -191,7 +157,7 @@ class DnsRecipesIT {
         awaitCalled(one, two);
     }
 
-    private void assertForwards() {
+    private void assertForwards(int port) {
         Program dig = Program.assume("dig");
         for (String type : List.of("A", "SRV")) {
             String name = (type.equals("A") ? "" : "_http._tcp.default.") + "many.default-group.dev.registry.internal";
@@ -214,24 +180,9 @@ class DnsRecipesIT {
                 .contains("status: NXDOMAIN");
     }
 
-    /** Returns the block under a heading, with the ports of this test. */
-    private String recipe(String heading) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "dns.md"));
-        String block = page.substring(page.indexOf("### " + heading + "\n")).split("```(text)?\n", 3)[1];
-        return Pattern.compile("8600|8000")
-                .matcher(block)
-                .replaceAll(found -> String.valueOf(found.group().equals("8600") ? DNS_PORT : port));
-    }
-
-    /** The path of the configuration follows the arguments. */
-    private void run(Program command, String config, String... arguments) throws IOException {
-        ProcessBuilder builder = command.with(arguments);
-        builder.command()
-                .add(Files.writeString(directory.resolve("config"), config).toString());
-        Path log = server.logFile().resolveSibling(command.path().getFileName() + ".log");
-        program = builder.directory(directory.toFile())
-                .redirectOutput(log.toFile())
-                .start();
+    private void run(DnsRecipe recipe, String service) throws IOException {
+        program = recipe.start(
+                server.logFile().resolveSibling("."), Collections.nCopies(3, server.host()), DNS_PORT, service);
     }
 
     /** Starts and registers an instance that answers with its address, which this returns. */
@@ -277,17 +228,17 @@ class DnsRecipesIT {
     }
 
     private List<String> calls() {
-        assertThat(program)
-                .as("the program, whose log is beside %s", server.logFile())
-                .matches(Process::isAlive);
+        requireNonNull(program).assertAlive();
         return Stream.generate(this::call).limit(28).toList();
     }
 
     /** Returns the address of the instance that answered, or the failure. */
     private String call() {
         try {
-            URLConnection connection =
-                    URI.create("http://127.0.0.1:" + port + "/").toURL().openConnection();
+            URLConnection connection = URI.create(
+                            "http://127.0.0.1:" + requireNonNull(program).port() + "/")
+                    .toURL()
+                    .openConnection();
             connection.setReadTimeout((int) PATIENCE.toMillis());
             connection.getInputStream().close();
             return String.valueOf(connection.getHeaderField("Backend"));

@@ -156,14 +156,17 @@ class RepliesTest {
     }
 
     @Test
-    void aMemberThatIsNotReadyDeniesNothing() {
+    void aMemberThatIsNotReadyIsSilent() {
         for (Readiness.Phase phase :
                 List.of(Readiness.Phase.STARTING, Readiness.Phase.OUTSIDE, Readiness.Phase.STOPPING)) {
             dns.core.readiness.enter(phase);
 
-            error(query("orders", Type.A), Rcode.SERVFAIL);
-            error(query("unknown", Type.A), Rcode.SERVFAIL);
+            for (Message query : List.of(query("orders", Type.A), query("unknown", Type.A), query(".", Type.NS))) {
+                assertThat(dns.server.responder().respond(query.toWire(), LOOPBACK, UDP))
+                        .isNull();
+            }
         }
+        assertThat(dns.counted("A", "dropped")).isEqualTo(6);
     }
 
     @Test
