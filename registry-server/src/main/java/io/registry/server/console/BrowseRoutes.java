@@ -103,6 +103,9 @@ final class BrowseRoutes {
     private static final Param.Given<Boolean> BEHIND = Param.bool(
                     "behind", "Only consumers that have not acknowledged the latest list.")
             .orElse(false);
+    private static final Param.Given<Boolean> VERDICT = Param.bool(
+                    "verdict", "With ip, network or zone: also decides whether the wait for its drain is over.")
+            .orElse(false);
     private static final Param.Given<SearchTerms> SEARCH = SearchTerms.PARAM.required();
 
     private final ServiceManager services;
@@ -266,6 +269,7 @@ final class BrowseRoutes {
                         HELD_NETWORK,
                         HELD_ZONE,
                         BEHIND,
+                        VERDICT,
                         Consumers.LISTING)
                 .returns(Consumers.Found.class);
     }
@@ -278,6 +282,13 @@ final class BrowseRoutes {
                 ? null
                 : new Consumers.Address(params.get(HELD_IP.required()), params.get(PORT));
         ServiceScope scope = params.get(ServiceScope.PARAMS);
+        boolean decides = params.get(VERDICT);
+        if (decides) {
+            params.refuse("none beside verdict", BEHIND);
+            if (held == null && area == null) {
+                params.refuse("only with ip, network or zone", VERDICT);
+            }
+        }
         Consumers.Merged merged = consumers.find(new Consumers.Query(
                 scope.namespace(),
                 scope.service(),
@@ -287,7 +298,7 @@ final class BrowseRoutes {
                 held != null || area != null,
                 params.get(BEHIND),
                 params.get(Consumers.LISTING)));
-        return RecordJson.success(merged.found(), merged.unreachable());
+        return RecordJson.success(decides ? merged.withVerdict() : merged.found(), merged.unreachable());
     }
 
     private static Consumers.@Nullable Area area(Params params) {

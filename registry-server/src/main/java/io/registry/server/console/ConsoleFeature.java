@@ -50,6 +50,7 @@ public final class ConsoleFeature implements Feature {
     private final Sources sources;
     private final ClusterCalls cluster;
     private final ChangeStreams streams;
+    private final Reconnects reconnects;
 
     /**
      * Creates the feature.
@@ -62,6 +63,7 @@ public final class ConsoleFeature implements Feature {
         this.node = node;
         this.sources = sources;
         cluster = new ClusterCalls(node.members(), address);
+        reconnects = new Reconnects(node.readiness(), node.core().local().clock());
         streams = new ChangeStreams(
                 auth,
                 node.threads().scheduler("registry-streams", 7),
@@ -77,7 +79,7 @@ public final class ConsoleFeature implements Feature {
         Core core = node.core();
         ServiceManager services = core.local().services();
         InstanceRows instances = new InstanceRows(core.local(), core.clientCatalog(), sources.recent());
-        Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, node.nanos());
+        Consumers consumers = new Consumers(core, sources.subscriptions(), cluster, reconnects, node.nanos());
         new ConsoleFiles().addTo(routes);
         new BrowseRoutes(core, instances, consumers, node.policy(), sources.dns()).addTo(routes);
         new ExplainRoutes(services, instances, consumers, node.policy()).addTo(routes);
@@ -93,6 +95,11 @@ public final class ConsoleFeature implements Feature {
     @Override
     public void meters(Meters meters) {
         meters.gauge("registry.change.streams", streams::count);
+    }
+
+    @Override
+    public void serving() {
+        reconnects.serving();
     }
 
     @Override

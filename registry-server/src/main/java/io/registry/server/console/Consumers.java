@@ -105,15 +105,32 @@ final class Consumers {
     }
 
     /** {@code unconfirmed} is absent if there are none, or no address was asked for. */
-    record Found(int behind, Page<Row> consumers, @Nullable List<Unconfirmed> unconfirmed) {}
+    record Found(
+            int behind,
+            Page<Row> consumers,
+            @Nullable List<Unconfirmed> unconfirmed,
+            @Nullable DrainVerdict verdict) {}
 
-    record Merged(Found found, List<String> unreachable) {}
+    record Merged(Found found, List<String> unreachable, List<String> reconnecting) {
+
+        /** Only for a query of holders. */
+        Found withVerdict() {
+            int excused = Stream.ofNullable(found.unconfirmed())
+                    .flatMap(List::stream)
+                    .filter(each -> each.reason().equals(Unconfirmed.LAST_INSTANCE))
+                    .mapToInt(Unconfirmed::count)
+                    .sum();
+            DrainVerdict verdict = DrainVerdict.of(found.consumers(), excused, unreachable, reconnecting);
+            return new Found(found.behind(), found.consumers(), found.unconfirmed(), verdict);
+        }
+    }
 
     private record Part(
             int total,
             int behind,
             List<Row> first,
-            @Nullable List<Unconfirmed> unconfirmed) {}
+            @Nullable List<Unconfirmed> unconfirmed,
+            boolean reconnecting) {}
 
     /** The instances at an address in one revision. */
     private record Listed(ServiceView view, List<Instance> instances) {
@@ -156,14 +173,16 @@ final class Consumers {
     private final Core core;
     private final HttpSubscriptions http;
     private final ClusterCalls cluster;
+    private final Reconnects reconnects;
     private final LongSupplier nanos;
     private final Function<Query, ClusterCalls.Results<Part>> parts;
     private final Function<SearchTerms, ClusterCalls.Results<Applications>> applications;
 
-    Consumers(Core core, HttpSubscriptions http, ClusterCalls cluster, LongSupplier nanos) {
+    Consumers(Core core, HttpSubscriptions http, ClusterCalls cluster, Reconnects reconnects, LongSupplier nanos) {
         this.core = core;
         this.http = http;
         this.cluster = cluster;
+        this.reconnects = reconnects;
         this.nanos = nanos;
         parts = cluster.define("consumers", Query.class, Part.class, query -> new Scan(query).run());
         applications = cluster.define("applications", SearchTerms.class, Applications.class, this::localApplications);
@@ -182,8 +201,12 @@ final class Consumers {
                 .forEach(each -> unconfirmed.merge(each.reason(), each, Unconfirmed::plus));
         int behind = all.stream().mapToInt(Part::behind).sum();
         return new Merged(
-                new Found(behind, page, unconfirmed.isEmpty() ? null : List.copyOf(unconfirmed.values())),
-                results.unreachable());
+                new Found(behind, page, unconfirmed.isEmpty() ? null : List.copyOf(unconfirmed.values()), null),
+                results.unreachable(),
+                results.byMember().entrySet().stream()
+                        .filter(each -> each.getValue().reconnecting())
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 
     /** Returns the first matching application names, and adds the members that did not answer to {@code unreachable}. */
@@ -261,7 +284,8 @@ final class Consumers {
                     core.pushes(),
                     query.service() == null ? null : query.service().key(),
                     this::visit);
-            return new Part(total, behind, List.copyOf(first), List.copyOf(unconfirmed.values()));
+            return new Part(
+                    total, behind, List.copyOf(first), List.copyOf(unconfirmed.values()), reconnects.areExpected());
         }
 
         private void visit(SubscriptionState state) {
@@ -339,7 +363,7 @@ final class Consumers {
         private @Nullable String doubt(SubscriptionState state, Identity who, @Nullable Boolean holds) {
             Listed listed = listed(state.acknowledged(), state);
             if (listed == null || listed.instances().isEmpty()) {
-                return holds == null ? "last-instance" : null;
+                return holds == null ? Unconfirmed.LAST_INSTANCE : null;
             }
             return isMirror(who) ? "mirror" : who.protocol().equals("udp") ? "udp" : null;
         }
@@ -350,7 +374,19 @@ final class Consumers {
             // The subscriber may have applied an unacknowledged list, or ignored an empty one.
             boolean possible =
                     !exact && state.lastNonEmpty() != null && !Boolean.FALSE.equals(lists(state.lastNonEmpty(), state));
-            return Boolean.FALSE.equals(acknowledged) && possible ? null : acknowledged;
+            return Boolean.FALSE.equals(acknowledged) && (possible || (!exact && mayHaveKept(state)))
+                    ? null
+                    : acknowledged;
+        }
+
+        /** Whether the service has the address, and the subscriber may know it from its previous connection. */
+        private boolean mayHaveKept(SubscriptionState state) {
+            ConnectionDetails connection = core.clients().details(state.client());
+            if (!query.holdersOnly() || connection == null || !reconnects.mayKeepEarlierList(connection)) {
+                return false;
+            }
+            Listed listed = listed(state.acknowledged(), state);
+            return listed != null && !listed.instances().isEmpty();
         }
 
         private @Nullable Boolean lists(PastView past, SubscriptionState state) {

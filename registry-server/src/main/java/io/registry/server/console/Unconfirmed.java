@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  */
 record Unconfirmed(String reason, int count, List<String> consumers) {
 
+    static final String LAST_INSTANCE = "last-instance";
+
     private static final int NAMED_MAX = 8;
 
     Unconfirmed plus(Unconfirmed other) {

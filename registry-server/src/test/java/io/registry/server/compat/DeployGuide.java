@@ -42,11 +42,15 @@ record DeployGuide(String registry, String token) {
 
     /** Stops a provider as Kubernetes would: the hook, and then SIGTERM. */
     void deletePod(Framework.Provider pod) {
+        runHook(pod.host());
+        pod.process().terminate();
+    }
+
+    void runHook(String ip) {
         String hook = "(" + between("- |\n", "```") + "); echo status $?";
         String output = Program.assume("env")
-                .output("REGISTRY=http://" + registry, "POD_IP=" + pod.host(), "TOKEN=" + token, "sh", "-c", hook);
+                .output("REGISTRY=http://" + registry, "POD_IP=" + ip, "TOKEN=" + token, "sh", "-c", hook);
         assertThat(output).endsWith("status 0");
-        pod.process().terminate();
     }
 
     private static String between(String start, String end) {

@@ -377,6 +377,8 @@ class ConsoleCallsTest implements NamingCallsContract {
         "admin/ns/catalog?search=1+2+3+4+5+6+7+8+9,search",
         "admin/ns/consumers?pageNo=2147483647,pageNo",
         "admin/ns/consumers?port=80,ip",
+        "admin/ns/consumers?verdict=true,verdict",
+        "admin/ns/consumers?verdict=true&ip=127.0.0.1&behind=true,behind",
         "admin/ns/consumers?network=127.0.0.0/33,network",
         "admin/ns/consumers?zone=east&ip=127.0.0.1,ip",
         "admin/ns/catalog?state=up,state",

@@ -14,12 +14,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Waits until no subscriber has the instances of a drain, and names the consumers for which that proves nothing. */
+/** Waits until the server confirms a drain, and names the consumers for which that proves nothing. */
 final class DrainWait {
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
-    /** These count as holders, but no drain sends them another list. */
     private static final String LAST_INSTANCE = "last-instance";
 
     private static final Map<String, String> REASONS = Map.of(
@@ -39,7 +38,10 @@ final class DrainWait {
     static boolean await(Terminal terminal, RemoteServer server, Map<String, String> target, Duration max)
             throws RemoteException, InterruptedException {
         long start = terminal.nanos();
-        Call holders = Call.get(ServiceCommand.PATH + "consumers").with(target).with("pageSize", 1);
+        Call holders = Call.get(ServiceCommand.PATH + "consumers")
+                .with(target)
+                .with("pageSize", 1)
+                .with("verdict", "true");
         State state = ask(server, holders);
         try (Progress progress = new Progress(terminal, "waiting")) {
             while (!state.obstacle().isEmpty()
@@ -72,7 +74,6 @@ final class DrainWait {
     }
 
     private static State read(JsonNode answer) throws RemoteException {
-        JsonNode page = answer.at("/data/consumers");
         int excused = 0;
         List<String> unconfirmed = new ArrayList<>();
         for (JsonNode group : answer.at("/data/unconfirmed")) {
@@ -85,16 +86,17 @@ final class DrainWait {
                     .collect(Collectors.joining(", "));
             unconfirmed.add("  " + names + " (subscriptions: " + count + "): " + REASONS.getOrDefault(reason, reason));
         }
-        String count = Json.required(page, "totalCount");
-        if (!count.equals(Integer.toString(excused))) {
-            JsonNode first = page.at("/pageItems/0");
+        JsonNode verdict = answer.at("/data/verdict");
+        if (verdict.isMissingNode()) {
+            // A member from before 1.2.0 only counts.
+            String count = Json.required(answer.at("/data/consumers"), "totalCount");
+            int silent = answer.path("unreachable").size();
+            boolean over = count.equals(Integer.toString(excused)) && silent == 0;
             return new State(
-                    "subscribers that have it: " + count + ", such as " + Json.text(first, "ip") + " for "
-                            + Json.text(first.path("service"), "serviceName"),
+                    over ? "" : "subscribers that have it: " + count + ", members that do not answer: " + silent,
                     unconfirmed);
         }
-        // Its subscribers may still have the address.
-        JsonNode silent = answer.at("/unreachable/0");
-        return new State(silent.isMissingNode() ? "" : "no answer from the member " + silent.asString(""), unconfirmed);
+        return new State(
+                verdict.path("confirmed").asBoolean(false) ? "" : Json.required(verdict, "obstacle"), unconfirmed);
     }
 }

@@ -1,0 +1,40 @@
+package io.registry.server.console;
+
+import io.registry.server.core.query.Page;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether the wait for a drain is over.
+ *
+ * @param obstacle why it is not, for people; absent if it is confirmed
+ */
+record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
+
+    /**
+     * Decides for the whole cluster.
+     *
+     * @param excused the holders to which no drain can send another list
+     * @param unreachable the members whose subscribers are unknown
+     * @param reconnecting the members whose subscribers may be between two connections
+     */
+    static DrainVerdict of(
+            Page<Consumers.Row> holders, int excused, List<String> unreachable, List<String> reconnecting) {
+        if (holders.totalCount() > excused) {
+            String example = holders.pageItems().stream()
+                    .findFirst()
+                    .map(row ->
+                            ", such as " + row.ip() + " for " + row.service().serviceName())
+                    .orElse("");
+            return new DrainVerdict(false, "subscribers that have it: " + holders.totalCount() + example);
+        }
+        if (!unreachable.isEmpty()) {
+            return new DrainVerdict(false, "no answer from the member " + unreachable.get(0));
+        }
+        if (!reconnecting.isEmpty()) {
+            return new DrainVerdict(
+                    false, "subscribers of the member " + reconnecting.get(0) + " may still be reconnecting");
+        }
+        return new DrainVerdict(true, null);
+    }
+}
