@@ -68,7 +68,7 @@ class CacheFilesTest {
                 .map(service -> StubServer.subscribed(
                         new ServiceKey("public", "DEFAULT_GROUP", service), 100, Instance.of(ip, 80)))
                 .orElse(null));
-        try (NamingService naming = client(server.address(), Duration.ofSeconds(20))) {
+        try (NamingService naming = client(server.address(), Duration.ofSeconds(3))) {
             for (String service : services) {
                 assertThat(naming.getAllInstances(service)).hasSize(1);
             }
@@ -103,7 +103,7 @@ class CacheFilesTest {
                 ? StubServer.subscribed(orders, 200, Instance.of("10.0.0.2", 80))
                 : null);
 
-        try (NamingService naming = client(atOne, Duration.ofSeconds(20))) {
+        try (NamingService naming = client(atOne, Duration.ofSeconds(3))) {
             assertThat(naming.selectOneHealthyInstanceAsync("orders").thenApply(Instance::ip))
                     .succeedsWithin(Duration.ofSeconds(20))
                     .isEqualTo("10.0.0.2");

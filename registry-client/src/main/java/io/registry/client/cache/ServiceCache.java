@@ -199,7 +199,7 @@ public final class ServiceCache implements KnownHosts {
             DeferredRemoval deferred = deferredRemovals.get(key);
             others = deferred == null ? HostList.EMPTY : deferred.unconfirmed;
         } else {
-            others = before.fromServer() ? before.hosts() : HostList.EMPTY;
+            others = before.isReliedOn() ? before.hosts() : HostList.EMPTY;
         }
         if (others.size() == 0 || !source.isNew()) {
             return HostList.EMPTY;

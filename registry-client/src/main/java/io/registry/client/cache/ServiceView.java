@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a service.
  *
- * <p><b>Threading</b>: immutable except for the lazily computed choice. Racing threads compute equal values.
+ * <p><b>Threading</b>: immutable except for the lazily computed choice. Racing threads compute equal values. Only
+ * the client loop uses the mark of an outage.
  */
 public final class ServiceView {
 
@@ -19,6 +20,7 @@ public final class ServiceView {
     private final HostList hosts;
     private final @Nullable ListSource source;
     private volatile @Nullable WeightedChoice choice;
+    private boolean usedInOutage;
 
     ServiceView(ServiceInfo info, HostList hosts, @Nullable ListSource source, @Nullable WeightedChoice choice) {
         this.info = info;
@@ -39,6 +41,16 @@ public final class ServiceView {
     /** Whether the view came from a server rather than the disk cache. */
     public boolean fromServer() {
         return source != null;
+    }
+
+    /** Records that the application has used this view from disk because no server answered. */
+    public void markUsedInOutage() {
+        usedInOutage = true;
+    }
+
+    /** Whether a server on probation must leave its instances in place. An unused view from disk may be weeks old. */
+    boolean isReliedOn() {
+        return fromServer() || usedInOutage;
     }
 
     /** Returns the choice among all usable instances. */

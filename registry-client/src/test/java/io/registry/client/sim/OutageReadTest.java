@@ -7,9 +7,13 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.listen.ServiceListener;
+import io.registry.client.RegistryClient;
+import io.registry.client.SimulatedServices;
 import io.registry.client.Transport;
 import io.registry.client.runtime.ClientTimeouts;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -66,6 +70,28 @@ class OutageReadTest {
         assertThat(consumer.getAllInstances("s")).hasSize(1);
         sim.time.pass(5_000);
         assertThat(consumer.getAllInstances("s")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aListFromDiskThatIsInUseOutlastsTheProbation(Transport transport, @TempDir Path cache) {
+        SimulatedServices process = new SimulatedServices(() -> sim.runtime().withRealDisk());
+        RegistryClient options = sim.options(transport).cacheDirectory(cache).loadCacheAtStart(true);
+        try (NamingService earlier = process.build(options)) {
+            earlier.registerInstance("s", "10.1.0.1", 80);
+            earlier.getAllInstances("s");
+            sim.time.pass(30_000);
+            sim.crash();
+        }
+        NamingService consumer = process.build(options);
+        assertThat(consumer.getAllInstances("s")).hasSize(1);
+
+        sim.server.start();
+        sim.await(() -> consumer.status().healthy());
+        sim.time.pass(5_000);
+
+        assertThat(consumer.getAllInstances("s")).hasSize(1);
+        sim.await(() -> consumer.getAllInstances("s").isEmpty());
     }
 
     @Test
