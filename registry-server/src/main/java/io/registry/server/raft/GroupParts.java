@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.net.UnavailablePortException;
 import io.registry.server.raft.disk.DiskSpaceCheck;
 import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.raft.port.RaftPortServer;
@@ -85,8 +86,8 @@ record GroupParts(
         try {
             port.open(listen);
         } catch (IOException e) {
-            throw new UnusableLogException("registry.raft.port: " + listen.getPort() + " cannot be opened: "
-                    + e.getMessage() + " (expected: a free port)");
+            throw new UnusableLogException(
+                    UnavailablePortException.describe("registry.raft.port", listen.getPort(), e.getMessage()));
         }
     }
 
