@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.ClientStatus.State;
+import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
@@ -288,6 +289,30 @@ class ScriptedServerTest extends WithStubServer {
                     .contains("\"requestId\":\"42\"");
             Await.until("old one left", () -> first.streams() == 0);
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aSlowWriteGetsItsAnswerAfterTheClientHasMoved() {
+        server.answer(request -> {
+            if (request.type().equals("ConfigPublishRequest")) {
+                int setups = server.received("ConnectionSetupRequest").size();
+                server.push(new Pushes("", "node", 1).connectReset("42"));
+                Await.until(
+                        "the move",
+                        () -> server.received("ConnectionSetupRequest").size() > setups);
+                long end = System.nanoTime() + Duration.ofMillis(1_500).toNanos();
+                Await.until("an election", () -> System.nanoTime() - end > 0);
+            }
+            return null;
+        });
+        naming.close();
+        try (ConfigService config =
+                client(server.address()).requestTimeout(Duration.ofSeconds(30)).buildConfig()) {
+            config.publishConfig("entry", "group", "text", "text");
+        }
+
+        assertThat(server.requests("ConfigPublishRequest")).hasSize(1);
     }
 
     @Test

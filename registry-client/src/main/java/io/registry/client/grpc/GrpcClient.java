@@ -364,7 +364,7 @@ public final class GrpcClient {
         watch(connection);
         listener.connected(connection);
         if (before != null) {
-            before.leave();
+            before.leave(config.requestMax());
         }
     }
 

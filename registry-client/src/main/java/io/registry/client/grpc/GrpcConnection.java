@@ -45,8 +45,6 @@ public final class GrpcConnection {
     /** Slightly longer than the health check interval during probation. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    private static final Duration LEAVE_MAX = Duration.ofSeconds(1);
-
     private final ClientLoop loop;
     private final ServerAddress server;
     private final Listener listener;
@@ -255,12 +253,12 @@ public final class GrpcConnection {
         }
     }
 
-    /** Closes gracefully, so that the server can read pending messages, and forcibly after a timeout. */
-    void leave() {
+    /** Closes gracefully, so that the calls in flight get their answers, and forcibly after {@code max}. */
+    void leave(Duration max) {
         if (!closed) {
             halfClose();
             channel.shutdown();
-            loop.after(LEAVE_MAX, channel::shutdownNow);
+            loop.after(max, channel::shutdownNow);
         }
     }
 
