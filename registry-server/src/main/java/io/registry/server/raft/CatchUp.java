@@ -36,6 +36,9 @@ final class CatchUp {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /** The delay while callers wait, for example for the successor of a leader that stops. */
+    private static final Duration URGENT_RETRY_DELAY = Duration.ofMillis(50);
+
     /** How long a confirmation by the leader counts. Outlasts an ordinary election. */
     private static final long CONFIRMED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -174,7 +177,8 @@ final class CatchUp {
                 nextRound.cancel();
             }
             if (!log.isStopped()) {
-                nextRound = loop.after(served && staleness().isCurrent() ? INTERVAL : RETRY_DELAY, this::start);
+                Duration retry = waiting.isEmpty() ? RETRY_DELAY : URGENT_RETRY_DELAY;
+                nextRound = loop.after(served && staleness().isCurrent() ? INTERVAL : retry, this::start);
             }
         });
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +50,37 @@ final class Forwarding {
         CompletableFuture<CommandResult> visible(long index);
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Proposal(byte[] entry, CompletableFuture<CommandResult> answer) {}
+    /** An entry whose timeout is a definite refusal unless a log may have it at that moment. */
+    private static final class Proposal {
+
+        private enum State {
+            WAITING,
+            OFFERED,
+            EXPIRED
+        }
+
+        final byte[] entry;
+        final CompletableFuture<CommandResult> answer = new CompletableFuture<>();
+        private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
+
+        Proposal(byte[] entry) {
+            this.entry = entry;
+        }
+
+        /** Returns false after the timeout: the entry must not overwrite what its caller has written since. */
+        boolean offer() {
+            return state.compareAndSet(State.WAITING, State.OFFERED);
+        }
+
+        void notTaken() {
+            state.compareAndSet(State.OFFERED, State.WAITING);
+        }
+
+        void expire() {
+            boolean offered = state.getAndSet(State.EXPIRED) == State.OFFERED;
+            answer.completeExceptionally(offered ? Refusal.unknown() : Refusal.noLeader());
+        }
+    }
 
     private final Group group;
     private final Log log;
@@ -68,16 +98,15 @@ final class Forwarding {
     }
 
     CompletableFuture<CommandResult> propose(byte[] entry) {
-        CompletableFuture<CommandResult> answer = new CompletableFuture<>();
-        var timer = loop.after(TIMEOUT, () -> answer.completeExceptionally(Refusal.unknown()));
-        Proposal proposal = new Proposal(entry, answer);
+        Proposal proposal = new Proposal(entry);
+        var timer = loop.after(TIMEOUT, proposal::expire);
         submitLocally(proposal);
-        return answer.whenComplete((done, failure) -> timer.cancel());
+        return proposal.answer.whenComplete((done, failure) -> timer.cancel());
     }
 
     private void submitLocally(Proposal proposal) {
         RaftMember member = log.member();
-        if (proposal.answer.isDone()) {
+        if (!proposal.offer()) {
             return;
         }
         if (member == null) {
@@ -92,6 +121,7 @@ final class Forwarding {
                 }
                 RegistryException refusal = Refusal.of(reply == null ? failure : reply.getException());
                 if (Refusal.isNotTaken(refusal)) {
+                    proposal.notTaken();
                     send(proposal);
                 } else {
                     proposal.answer.completeExceptionally(refusal);
@@ -112,6 +142,7 @@ final class Forwarding {
     }
 
     private void retryLater(Proposal proposal) {
+        proposal.notTaken();
         var unused = loop.after(RETRY_DELAY, () -> submitLocally(proposal));
     }
 
@@ -164,7 +195,6 @@ final class Forwarding {
                 break;
             }
             count.decrementAndGet();
-            // A proposal that timed out in the queue must not overwrite what its caller has written since.
             if (!next.answer.isDone()) {
                 batch.add(next);
                 bytes += next.entry.length;
@@ -182,7 +212,10 @@ final class Forwarding {
                 batch.forEach(this::retryLater);
                 return;
             }
-            outcomes = group.propose(leader, batch.stream().map(Proposal::entry).toList());
+            outcomes = group.propose(leader, () -> {
+                batch.removeIf(proposal -> !proposal.offer());
+                return batch.stream().map(proposal -> proposal.entry).toList();
+            });
         } catch (RaftPortClient.Unreached | RaftPortClient.Refused e) {
             batch.forEach(this::retryLater);
             return;

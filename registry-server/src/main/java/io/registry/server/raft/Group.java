@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -325,14 +326,16 @@ final class Group implements Closeable {
         }
     }
 
-    List<Outcome> propose(String leader, List<byte[]> entries) throws IOException {
+    /** Calls {@code entries} only once the leader is reached. */
+    List<Outcome> propose(String leader, Supplier<List<byte[]>> entries) throws IOException {
         return RaftPortMessages.outcomes(clients.to(leader)
-                .callOnce(RaftPortMessages.PROPOSE, RaftPortMessages.encodeEntries(entries), PROPOSE_MILLIS));
+                .callOnce(
+                        RaftPortMessages.PROPOSE, () -> RaftPortMessages.encodeEntries(entries.get()), PROPOSE_MILLIS));
     }
 
     /** Sends a membership change to the leader. */
     Outcome change(String leader, int kind, byte[] request) throws IOException {
-        return RaftPortMessages.outcomes(clients.to(leader).callOnce(kind, request, CHANGE_MILLIS))
+        return RaftPortMessages.outcomes(clients.to(leader).callOnce(kind, () -> request, CHANGE_MILLIS))
                 .get(0);
     }
 

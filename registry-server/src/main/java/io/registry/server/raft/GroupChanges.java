@@ -153,7 +153,7 @@ final class GroupChanges {
         try {
             exclusively(leader, () -> {
                 List<NodeId> roomy = leader.members().stream()
-                        .filter(each -> !leader.is(each.id()) && hasRoom(each))
+                        .filter(each -> !leader.is(each.id()) && canSucceed(each))
                         .map(ClusterMember::id)
                         .toList();
                 if (!roomy.isEmpty()) {
@@ -166,8 +166,25 @@ final class GroupChanges {
         }
     }
 
-    private boolean hasRoom(ClusterMember member) {
-        return group.tryStatus(member).filter(Status::hasRoom).isPresent();
+    /** Hands the lead to a member that keeps running. Returns false if this member has no such follower. */
+    boolean yieldBeforeStop(RaftMember local) throws IOException {
+        List<String> followers = local.followers();
+        List<NodeId> staying = local.members().stream()
+                .filter(each -> followers.contains(each.id().value()) && canSucceed(each))
+                .map(ClusterMember::id)
+                .toList();
+        if (staying.isEmpty()) {
+            return false;
+        }
+        exclusively(local, () -> local.transferLeadership(staying));
+        LOG.info("leadership transferred, because this member stops");
+        return true;
+    }
+
+    private boolean canSucceed(ClusterMember member) {
+        return group.tryStatus(member)
+                .filter(status -> status.hasRoom() && !status.stopping())
+                .isPresent();
     }
 
     private boolean isStopping(ClusterMember member) {

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -629,6 +630,28 @@ public final class RaftLog implements PersistentLog {
     public void announceStop() {
         if (scaleDown != null) {
             scaleDown.announceStop();
+        } else if (group != null) {
+            group.group().announceStop();
+        }
+    }
+
+    /**
+     * If this member leads, hands over to one that keeps running. Blocks until the successor has decided all entries that
+     * this member took. After a failure the others elect a leader by themselves.
+     */
+    public void handOver() {
+        RaftMember member = openMember();
+        try {
+            if (group != null
+                    && member != null
+                    && member.leads()
+                    && group.asLeader().yieldBeforeStop(member)) {
+                group.catchUp().current().join();
+            }
+        } catch (IOException | RegistryException | CompletionException e) {
+            LOG.warn(
+                    "no successor has taken the lead, continuing the shutdown: cause={}",
+                    Refusal.root(e).getMessage());
         }
     }
 

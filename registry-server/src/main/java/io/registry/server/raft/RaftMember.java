@@ -10,6 +10,7 @@ import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -21,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -52,6 +55,12 @@ final class RaftMember implements AutoCloseable {
 
     private static final int TRANSFER_MILLIS = 5_000;
 
+    /** How long a transfer waits for the entries in flight. New ones wait meanwhile, for {@link Forwarding#TIMEOUT}. */
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Ratis has no event for the end of a leadership, or for a log that has settled. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
     /** Less than a member waits for the commit index. */
     private static final int CONFIRM_MILLIS = 1_500;
 
@@ -64,6 +73,7 @@ final class RaftMember implements AutoCloseable {
     private final AppendOrder appends = new AppendOrder();
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
+    private volatile boolean transferring;
 
     private RaftMember(
             RaftServer server,
@@ -173,6 +183,9 @@ final class RaftMember implements AutoCloseable {
 
     /** Ratis reports an error either in the reply or by failing the future. */
     CompletableFuture<RaftClientReply> submit(byte[] entry) throws IOException {
+        if (transferring) {
+            return CompletableFuture.failedFuture(Refusal.noLeader());
+        }
         Submission submission = new Submission(entry);
         RaftServer.Division division = server.getDivision(group);
         // The server's own method hands the request to a pool and blocks until the division has taken it there.
@@ -264,14 +277,21 @@ final class RaftMember implements AutoCloseable {
                 }
             });
         }
-        boolean leads = exact
-                ? confirmed
-                        .completeOnTimeout(false, CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
-                        .join()
-                : confirmed.isDone();
+        boolean leads = exact ? awaitWhileLeading(confirmed) : confirmed.isDone();
         return leads && leadsReady() && division.getInfo().getCurrentTerm() == term
                 ? OptionalLong.of(committed)
                 : OptionalLong.empty();
+    }
+
+    /** The confirmations that are outstanding when a leader steps down never come. */
+    private boolean awaitWhileLeading(CompletableFuture<Boolean> confirmed) throws IOException {
+        var bounded = confirmed.completeOnTimeout(false, CONFIRM_MILLIS, TimeUnit.MILLISECONDS);
+        while (!bounded.isDone() && leads()) {
+            bounded.copy()
+                    .completeOnTimeout(false, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return bounded.getNow(false);
     }
 
     /** Returns the ids of the members that have just answered this leader; none on any other member. */
@@ -363,12 +383,47 @@ final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership, trying the candidates with the most entries first. Any new leader counts as success.
+     * Transfers leadership, trying the candidates with the most entries first. Any new leader counts as success. New
+     * entries are refused meanwhile, so that their senders try again. Call from one thread at a time.
      *
      * @throws IOException if this member is still the leader
      * @throws io.registry.api.error.RegistryException if the caller should try again
      */
     void transferLeadership(List<NodeId> others) throws IOException {
+        transferring = true;
+        try {
+            long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
+            while (leads() && !isSettled() && System.nanoTime() - deadline < 0) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+            transferToAny(others);
+        } finally {
+            transferring = false;
+        }
+    }
+
+    /**
+     * Returns whether the log has stopped growing. Ratis records each commit in a further entry, even during a transfer.
+     * A successor that lacks that entry loses its election, and the next one begins only after a timeout.
+     */
+    private boolean isSettled() throws IOException {
+        var log = server.getDivision(group).getRaftLog();
+        long recorded = 0;
+        for (long index = log.getNextIndex() - 1; index > recorded; index--) {
+            LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                // The rest is in a snapshot.
+                return true;
+            }
+            if (!entry.hasMetadataEntry()) {
+                return false;
+            }
+            recorded = Math.max(recorded, entry.getMetadataEntry().getCommitIndex());
+        }
+        return true;
+    }
+
+    private void transferToAny(List<NodeId> others) throws IOException {
         String cause = "there is none";
         Comparator<NodeId> byEntries = Comparator.comparingLong(
                 other -> transport == null ? 0 : transport.matchIndex(RaftPeerId.valueOf(other.value())));

@@ -74,7 +74,7 @@ class ForeignNodesTest {
 
             (callerLast ? callerKnows : calleeKnows).set(new KnownMembers(0, List.of(a, b), false, "another"));
 
-            assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, new byte[0], PATIENCE_MILLIS))
+            assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, () -> new byte[0], PATIENCE_MILLIS))
                     .isInstanceOf(RaftPortClient.ForeignNode.class);
             assertThatThrownBy(() -> client.call(RaftPortMessages.COMMIT_INDEX, new byte[0], PATIENCE_MILLIS))
                     .isInstanceOf(RaftPortClient.ForeignNode.class);

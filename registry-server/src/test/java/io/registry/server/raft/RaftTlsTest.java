@@ -194,7 +194,7 @@ class RaftTlsTest {
 
         try (RaftPortClient client = new RaftPortClient(address, SECRET, tls, GroupFixture.blankNode())) {
             assertThat(client.call(1, question, PATIENCE_MILLIS)).isEqualTo(question);
-            assertThat(client.callOnce(1, question, PATIENCE_MILLIS)).isEqualTo(question);
+            assertThat(client.callOnce(1, () -> question, PATIENCE_MILLIS)).isEqualTo(question);
         }
         assertThat(count(tls, "tls")).as("connections").isEqualTo(1);
     }

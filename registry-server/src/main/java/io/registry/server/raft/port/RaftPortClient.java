@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,9 +100,10 @@ public final class RaftPortClient implements Closeable {
     /**
      * Sends a request at most once. Probes a pooled connection before using it.
      *
+     * @param request called once the member has answered on the connection, right before the request is sent
      * @throws Unreached if the request was not sent
      */
-    public byte[] callOnce(int kind, byte[] request, int millis) throws IOException {
+    public byte[] callOnce(int kind, Supplier<byte[]> request, int millis) throws IOException {
         Connection connection = idle.pollFirst();
         if (connection != null) {
             try {
@@ -113,7 +115,8 @@ public final class RaftPortClient implements Closeable {
                 connection = null;
             }
         }
-        return exchange(connection == null ? connect(millis) : connection, kind, request, millis);
+        Connection answering = connection == null ? connect(millis) : connection;
+        return exchange(answering, kind, request.get(), millis);
     }
 
     private Connection connect(int millis) throws Unreached {
