@@ -1,6 +1,7 @@
 package io.registry.server.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.unboundid.ldap.sdk.LDAPException;
@@ -43,7 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The events of a bad day, one after another. Three members require a login, behind the HAProxy of {@code docs/proxies.md}.
  * Spring Cloud Alibaba and Dubbo applications log in with a directory account, and call each other without retries, while
- * {@link Writers} write through the proxy. No call may fail, and no acknowledged write may be lost.
+ * {@link Writers} write through the proxy. No call may fail, and no acknowledged write may be lost. A write may
+ * fail, or have an unknown outcome, only during a {@link Disruption}.
  *
  * <p>Applications can live on their caches for long, so each phase ends with changes that only the registry can bring them.
  */
@@ -52,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 class WholeDayIT {
 
-    private static final String RELEASE = "072b05f2";
+    private static final String RELEASE = "245f3095";
     private static final String USER = "shop";
     private static final String PASSWORD = TestDirectory.password(USER);
     private static final String ENTRY = "DEFAULT_GROUP/greeter.properties";
@@ -63,6 +65,20 @@ class WholeDayIT {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
+    private enum Cause {
+        KILL,
+        STOP_OF_THE_OLDER_RELEASE
+    }
+
+    /** The time from an event that may fail writes until writes work again. */
+    private record Disruption(Cause cause, long fromMicros, long toMicros) {
+
+        boolean covers(Writers.Failure write) {
+            return write.endedMicros() >= fromMicros && write.sentMicros() <= toMicros;
+        }
+    }
+
+    private final List<Disruption> disruptions = new ArrayList<>();
     private final int proxyPort = Ports.free();
     private final String proxyAddress = "127.0.0.1:" + proxyPort;
     private final Http proxied = Http.at("http://" + proxyAddress + "/nacos").asAdministrator();
@@ -140,6 +156,7 @@ class WholeDayIT {
         phase("the applications start", this::startApplications);
         phase("one member is upgraded", () -> upgrade(0));
         phase("the upgrade is completed", this::completeUpgrade);
+        phase("the members are restarted", this::restartMembers);
         phase("the providers are redeployed", this::redeploy);
         phase("a gray release is promoted", this::promoteGrayRelease);
         phase("the proxy restarts", this::restartProxy);
@@ -155,7 +172,15 @@ class WholeDayIT {
                 .as("lost or rejected writes; the phases began at these microseconds: %s", phaseStartMicros)
                 .isEmpty();
         assertNoFailedCall();
+        assertNoUnexpectedFailedWrite();
         System.out.println("no write is lost; " + counts());
+        for (Disruption disruption : disruptions) {
+            List<Writers.Failure> writes =
+                    writers.failures().stream().filter(disruption::covers).toList();
+            long failed = writes.stream().filter(Writers.Failure::definite).count();
+            System.out.println(
+                    disruption.cause() + ": " + failed + " failed, " + (writes.size() - failed) + " unknown");
+        }
     }
 
     private void phase(String name, Executable events) {
@@ -165,9 +190,24 @@ class WholeDayIT {
             events.execute();
             assertChangesArrive();
             assertNoFailedCall();
+            assertNoUnexpectedFailedWrite();
         } catch (Throwable e) {
             throw new AssertionError("in the phase \"" + name + "\" (" + counts() + "): " + e.getMessage(), e);
         }
+    }
+
+    private void disrupt(Cause cause, Executable event) {
+        long fromMicros = writers.micros();
+        assertDoesNotThrow(event);
+        writers.awaitAllKinds();
+        disruptions.add(new Disruption(cause, fromMicros, writers.micros()));
+    }
+
+    private void assertNoUnexpectedFailedWrite() {
+        assertThat(writers.failures())
+                .filteredOn(write -> disruptions.stream().noneMatch(disruption -> disruption.covers(write)))
+                .as("failed writes and unknown outcomes outside of %s", disruptions)
+                .isEmpty();
     }
 
     private void assertChangesArrive() {
@@ -186,7 +226,7 @@ class WholeDayIT {
 
     private void upgrade(int number) {
         TestServer old = cluster.node(number);
-        old.stop();
+        disrupt(Cause.STOP_OF_THE_OLDER_RELEASE, old::stop);
         cluster.replace(old, upgraded.get(number));
         cluster.node(number).restart();
     }
@@ -196,6 +236,15 @@ class WholeDayIT {
         Set<String> lost = connections(cluster.node(2));
         upgrade(2);
         assertThat(operator.ok("upgrade finalize")).contains("feature level " + FeatureLevel.SUPPORTED);
+        awaitExpiry(lost);
+    }
+
+    private void restartMembers() {
+        Set<String> lost = publishers();
+        for (TestServer member : cluster.nodes()) {
+            member.stop();
+            member.restart();
+        }
         awaitExpiry(lost);
     }
 
@@ -218,8 +267,10 @@ class WholeDayIT {
 
     private void restartProxy() throws IOException {
         Set<String> lost = publishers();
-        proxy.close();
-        proxy = startProxy();
+        disrupt(Cause.KILL, () -> {
+            proxy.close();
+            proxy = startProxy();
+        });
         awaitExpiry(lost);
     }
 
@@ -251,7 +302,7 @@ class WholeDayIT {
     private void killLeader() {
         TestServer leader = cluster.leader();
         Set<String> lost = connections(leader);
-        leader.kill();
+        disrupt(Cause.KILL, leader::kill);
         awaitExpiry(lost);
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,17 @@ public final class Writers implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
+    /** The answers by which the server, a proxy or the HTTP client says that a write reached no log. */
+    private static final Pattern NOT_TAKEN = Pattern.compile(
+            "persistent writes are rejected|please try again later|is behind the leader|No server is available|ConnectException");
+
+    /**
+     * A valid write that got no result.
+     *
+     * @param definite whether it certainly failed; otherwise its outcome is unknown
+     */
+    public record Failure(long sentMicros, long endedMicros, boolean definite, String description) {}
+
     private final NodeCalls calls = new NodeCalls();
     private final long startNanos = System.nanoTime();
     private final Random seeds;
@@ -56,6 +68,7 @@ public final class Writers implements AutoCloseable {
     private final Map<String, Integer> results = new ConcurrentHashMap<>();
     private final Map<String, Set<Stored>> answered = new ConcurrentHashMap<>();
     private final Queue<String> rejected = new ConcurrentLinkedQueue<>();
+    private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger markers = new AtomicInteger();
     private volatile List<String> members;
     private volatile List<Stored> kinds = List.of(Stored.values());
@@ -214,6 +227,10 @@ public final class Writers implements AutoCloseable {
         return found;
     }
 
+    public List<Failure> failures() {
+        return List.copyOf(failures);
+    }
+
     public String summary() {
         return histories().size() + " objects, writes: " + new TreeMap<>(results);
     }
@@ -303,15 +320,18 @@ public final class Writers implements AutoCloseable {
         String result = history.kind.result(answer);
         String description = write.description() + " at " + member + " (" + answer.status() + ")";
         history.add(new Operation(description, write.specification(), invoked, micros(), result));
-        results.merge(result == null ? "unknown" : result, 1, Integer::sum);
+        boolean definite = NOT_TAKEN.matcher(answer.body()).find();
+        results.merge(result != null ? result : definite ? "failed" : "unknown", 1, Integer::sum);
         if (result != null) {
             answered.computeIfAbsent(member, key -> ConcurrentHashMap.newKeySet())
                     .add(history.kind);
         } else if (answer.status() / 100 == 4) {
             rejected.add("a valid write was rejected: " + history.name() + ", " + description + ": " + answer.body());
         } else {
-            System.out.println("outcome unknown: " + history.name() + ", " + description + ": "
-                    + answer.body().strip());
+            String text =
+                    history.name() + ", " + description + ": " + answer.body().strip();
+            failures.add(new Failure(invoked, micros(), definite, text));
+            System.out.println((definite ? "failed: " : "outcome unknown: ") + text);
         }
         return result != null;
     }
