@@ -63,7 +63,7 @@ public record LocalState(
                 switches,
                 readiness,
                 protection,
-                new ServiceManager(events, loop, clock, store, protection, origins, readiness::isServing),
+                new ServiceManager(events, loop, clock, store, protection, origins, readiness::isAnswering),
                 new HeartbeatMonitor(loop, clock),
                 new ReplicaListeners());
     }

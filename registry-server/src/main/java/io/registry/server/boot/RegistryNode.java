@@ -62,12 +62,17 @@ final class RegistryNode {
     /** Up to six members leave one after another. */
     private static final Duration SCALE_DOWN_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The HTTP port, which the servlet container owns. */
     interface HttpPort {
 
         void open();
+
+        /** Closes each connection after its next response, so that {@link #close} breaks none that is in use. */
+        void endKeepAlive();
 
         /** Stops accepting connections and waits, for a bounded time, for the requests in flight. */
         void close();
@@ -222,7 +227,7 @@ final class RegistryNode {
         state.awaitLoaded(loaded);
         features.beforeServing();
         serve();
-        closers.push(this::migrateClients);
+        closers.push(this::withdraw);
         if (properties.readyFile() != null) {
             ReadyFile file = new ReadyFile(properties.readyFile(), readiness()::isReady);
             file.start(base.threads().scheduler("registry-ready-file", 1));
@@ -294,14 +299,30 @@ final class RegistryNode {
         }
     }
 
-    private void migrateClients() {
+    /** Turns unready, and gives the lead and the clients to the other members. Calls are still answered. */
+    private void withdraw() {
+        http.endKeepAlive();
         readiness().enter(Readiness.Phase.STOPPING);
+        Duration unready = properties.unreadyBeforeStop();
+        CompletableFuture<Boolean> proxiesHaveNoticed =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, unready.toMillis(), TimeUnit.MILLISECONDS);
         core().replication().leave();
         LOG.info("stopping: moving the clients if another member serves, then closing the ports");
+        handOver();
+        CompletableFuture<Boolean> anotherMemberMayServe = rebalancer.leave();
         StopSteps.await(
                 "move the clients",
                 properties.balance().leaveWithin().plus(LEAVE_MARGIN),
-                () -> rebalancer.leave().thenAccept(this::drainRemaining));
+                () -> anotherMemberMayServe.thenAccept(this::drainRemaining));
+        if (anotherMemberMayServe.getNow(true)) {
+            proxiesHaveNoticed.join();
+            // This member may have been elected meanwhile.
+            handOver();
+        }
+    }
+
+    private void handOver() {
+        stopSteps().run("hand over the lead", HAND_OVER_TIMEOUT, state.raft()::handOver);
     }
 
     /**

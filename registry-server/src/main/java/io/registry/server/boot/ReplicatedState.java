@@ -258,7 +258,7 @@ final class ReplicatedState {
     /** Whether a configuration entry that is missing here is certainly missing in the cluster. */
     private boolean isUpToDate() {
         Readiness readiness = core.local().readiness();
-        return raft.staleness().isCurrent() && readiness.isServing() && !readiness.isBehind();
+        return raft.staleness().isCurrent() && readiness.isAnswering() && !readiness.isBehind();
     }
 
     /** Begins to load the persistent state, and restores the ephemeral one. */

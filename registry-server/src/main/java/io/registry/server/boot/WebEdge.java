@@ -30,6 +30,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.catalina.connector.Connector;
 import org.apache.tomcat.util.descriptor.web.LoginConfig;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.context.LifecycleProperties;
@@ -39,6 +40,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.tomcat.TomcatWebServer;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.GracefulShutdownResult;
 import org.springframework.boot.web.server.Ssl;
@@ -279,6 +281,14 @@ class WebEdge {
                 throw NestedExceptionUtils.getRootCause(e) instanceof SocketException
                         ? StartupException.cannotOpen(setting, port, e)
                         : e;
+            }
+        }
+
+        @Override
+        public void endKeepAlive() {
+            TomcatWebServer server = (TomcatWebServer) Objects.requireNonNull(context.getWebServer());
+            for (Connector connector : server.getTomcat().getService().findConnectors()) {
+                ((TomcatProtocol) connector.getProtocolHandler()).setMaxKeepAliveRequests(1);
             }
         }
 

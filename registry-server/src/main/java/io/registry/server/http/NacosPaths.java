@@ -66,7 +66,7 @@ public final class NacosPaths {
 
     /** Returns why the node's status forbids a method, or null. */
     private @Nullable String closed(String method) {
-        String status = readiness.isBehind() ? "STARTING" : readiness.status();
+        String status = readiness.statusForCalls();
         boolean open = switch (status) {
             case "UP" -> true;
             case "READ_ONLY" -> method.equals("GET");

@@ -62,6 +62,7 @@ public record RegistryProperties(
         PushConfig push,
         Distro distro,
         BalanceConfig balance,
+        Duration unreadyBeforeStop,
         MassLossConfig massLoss,
         AuditConfig audit,
         @Nullable BackupSchedule backups,
@@ -115,6 +116,8 @@ public record RegistryProperties(
                 readPush(settings, limits.subscriptionBytes()),
                 Distro.read(settings),
                 BalanceSettings.read(settings),
+                settings.duration(
+                        "registry.shutdown.unready-for", Duration.ofSeconds(3), Duration.ZERO, Duration.ofMinutes(5)),
                 readMassLoss(settings, limits.node()),
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 BackupSettings.read(settings, raft.diskReserve()),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.sun.net.httpserver.HttpServer;
 import io.registry.server.cli.Shell;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.Chromium;
@@ -17,12 +18,15 @@ import io.registry.server.testkit.ReverseProxy;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -89,6 +94,8 @@ class ProxiesIT {
 
         assertClientsKeepTheirAddress();
         assertCommandsWork("/");
+        http.to("http://127.0.0.1:" + port + "/nacos").delete(ENTRY + key).ok();
+        http.get(ENTRY + key).expect(404);
     }
 
     @Test
@@ -107,6 +114,44 @@ class ProxiesIT {
         assertConsoleWorks("/");
         assertClientsKeepTheirAddress();
         assertCommandsWork("/");
+    }
+
+    /** In the place of the members is a server that closes each connection without an answer, except to probes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"nginx", "haproxy"})
+    void theManualsProxiesRepeatOnlyReads(String program) throws IOException {
+        List<String> received = new CopyOnWriteArrayList<>();
+        HttpServer mute = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        mute.createContext("/", call -> {
+            if (call.getRequestURI().getPath().endsWith("/readiness")) {
+                call.sendResponseHeaders(200, -1);
+            } else {
+                received.add(call.getRequestMethod());
+            }
+            call.close();
+        });
+        mute.start();
+        try {
+            String config = manual(program)
+                    .replace(
+                            String.valueOf(server.port()),
+                            String.valueOf(mute.getAddress().getPort()));
+            proxies.add(
+                    program.equals("nginx")
+                            ? ReverseProxy.nginx(directory, port, config)
+                            : ReverseProxy.haproxy(directory, port, config));
+
+            for (String method : List.of("PUT", "DELETE", "POST", "GET")) {
+                Http.at("http://127.0.0.1:" + port)
+                        .ownConnections()
+                        .exchange(method, ENTRY)
+                        .expect(502);
+            }
+
+            assertThat(received).startsWith("PUT", "DELETE", "POST", "GET", "GET");
+        } finally {
+            mute.stop(0);
+        }
     }
 
     @Test

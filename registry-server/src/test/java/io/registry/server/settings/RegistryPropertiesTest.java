@@ -108,6 +108,7 @@ class RegistryPropertiesTest {
         expected.put("registry.rebalance.settle", "15s");
         expected.put("registry.rebalance.permille-per-second", "5");
         expected.put("registry.shutdown.move-within", "10s");
+        expected.put("registry.shutdown.unready-for", "3s");
         expected.put("registry.loss-guard.enabled", "true");
         expected.put("registry.loss-guard.percent", "50");
         expected.put("registry.loss-guard.instances", "10");

@@ -26,7 +26,8 @@ public final class ReverseProxy implements AutoCloseable {
     /** Returns a block of {@code docs/proxies.md} for a port of 127.0.0.1, and for three members with equal ports. */
     public static String recipe(String language, int port, List<TestServer> members) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "proxies.md"));
-        String block = page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
+        String block =
+                page.split("```" + language + "\n", 2)[1].split("```", 2)[0].replace(":8849", ":" + Ports.free());
         int memberPort = members.get(0).port();
         return Pattern.compile("(listen |bind :|port |[0-9.]+([0-9]):)([89]848)")
                 .matcher(block)

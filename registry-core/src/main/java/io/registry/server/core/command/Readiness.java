@@ -32,11 +32,12 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         UP,
         /** Removed from the cluster; clients are asked to migrate. */
         OUTSIDE,
-        /** Shutting down; clients are asked to migrate. */
+        /** Shutting down; clients are asked to migrate, and are answered until they have. */
         STOPPING
     }
 
     private volatile Phase phase = Phase.STARTING;
+    private volatile boolean answering;
     private final Supplier<@Nullable String> overridden;
     private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
     private @Nullable RegistryLoop loop;
@@ -108,6 +109,9 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
     }
 
     public void enter(Phase next) {
+        if (next != Phase.STOPPING) {
+            answering = next == Phase.UP;
+        }
         phase = next;
     }
 
@@ -120,6 +124,11 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         return phase == Phase.UP;
     }
 
+    /** Like {@link #isServing}, but stays true while the node stops: its state is current until its ports close. */
+    public boolean isAnswering() {
+        return answering;
+    }
+
     /** Returns whether the node is serving and its {@link #status} is {@code UP}. */
     public boolean isReady() {
         return isServing() && status().equals("UP");
@@ -130,11 +139,20 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
      * {@code STARTING}, and one with a stuck loop or behind the Raft log {@code DOWN}.
      */
     public String status() {
+        return statusIn(phase);
+    }
+
+    /** Returns the status that decides whether a call is answered. Unlike that for probes, a stop does not change it. */
+    public String statusForCalls() {
+        return isBehind() ? "STARTING" : statusIn(answering ? Phase.UP : phase);
+    }
+
+    private String statusIn(Phase assumed) {
         String set = overridden.get();
         if (set != null) {
             return set;
         }
-        return switch (phase) {
+        return switch (assumed) {
             case STARTING -> "STARTING";
             case UP -> stuck.getAsBoolean() || staleness().isBehind() ? "DOWN" : isBehind() ? "STARTING" : "UP";
             case OUTSIDE, STOPPING -> "DOWN";

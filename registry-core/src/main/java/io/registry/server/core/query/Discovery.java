@@ -38,7 +38,7 @@ public final class Discovery {
 
     /** Returns whether consumers may be answered now. Otherwise a service or an instance may only seem absent. */
     public boolean isReady() {
-        return readiness.isReady() && !readiness.isBehind();
+        return readiness.isAnswering() && readiness.statusForCalls().equals("UP");
     }
 
     /** Returns the services of a namespace, or of all namespaces if it is null. */

@@ -65,10 +65,13 @@ class DiscoveryTest {
     }
 
     @Test
-    void isReadyOnlyWhileTheNodeServes() {
+    void isReadyOnlyWhileTheNodeAnswers() {
         assertThat(core.discovery.isReady()).isFalse();
         core.readiness.enter(Readiness.Phase.UP);
         assertThat(core.discovery.isReady()).isTrue();
+        core.readiness.enter(Readiness.Phase.STOPPING);
+        assertThat(core.discovery.isReady()).as("until the ports close").isTrue();
+        core.readiness.enter(Readiness.Phase.OUTSIDE);
         core.readiness.enter(Readiness.Phase.STOPPING);
         assertThat(core.discovery.isReady()).isFalse();
     }
