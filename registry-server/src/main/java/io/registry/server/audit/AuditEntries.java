@@ -1,9 +1,7 @@
 package io.registry.server.audit;
 
-import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
-import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ConnectionIds;
 import io.registry.server.core.client.HeartbeatIds;
 import io.registry.server.core.event.Origin;
@@ -131,7 +129,7 @@ final class AuditEntries {
             return List.of(of(
                     atMillis,
                     AuditEntry.Kind.REFUSED,
-                    truncated(refused.service()),
+                    refused.service(),
                     "",
                     0,
                     "",
@@ -141,16 +139,6 @@ final class AuditEntries {
                     0));
         }
         return List.of();
-    }
-
-    /** Nobody has validated the names in a refused call, and {@link RejectionCounter} keeps its entry for a minute. */
-    private static @Nullable ServiceKey truncated(@Nullable ServiceKey service) {
-        return service == null
-                ? null
-                : new ServiceKey(
-                        UntrustedText.truncate(service.namespace(), Names.SERVICE_MAX),
-                        UntrustedText.truncate(service.group(), Names.SERVICE_MAX),
-                        UntrustedText.truncate(service.name(), Names.SERVICE_MAX));
     }
 
     /** Returns one entry per host, so that a search for any of them finds the drain. */

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.proto.codec.Answers;
 import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.PayloadError;
+import io.registry.server.codec.UntrustedText;
 
 /**
  * Maps errors to gRPC responses.
@@ -66,6 +67,7 @@ final class GrpcErrors {
     }
 
     static OutboundEnvelope unknownOperation(String operation) {
-        return Answers.failure(PayloadError.INVALID_PARAMETER, "Unsupported request type " + operation);
+        return Answers.failure(
+                PayloadError.INVALID_PARAMETER, "Unsupported request type " + UntrustedText.truncate(operation));
     }
 }

@@ -42,8 +42,11 @@ import org.jspecify.annotations.Nullable;
 /** Users, roles, permissions and keys, for administrators; in two versions that differ in their paths and envelopes. */
 final class AccountRoutes {
 
-    private static final Param.Given<String> USER = RequiredParams.of(Param.text("username", "The user."));
-    private static final Param.Given<String> ROLE = RequiredParams.of(Param.text("role", "The role."));
+    /** Longer than any stored name or resource. A command carries them into the Raft log even if they do not exist. */
+    private static final int NAME_MAX = 1_024;
+
+    private static final Param.Given<String> USER = RequiredParams.of(name("username", "The user."));
+    private static final Param.Given<String> ROLE = RequiredParams.of(name("role", "The role."));
     private static final Param.Given<String> PASSWORD =
             RequiredParams.credential("password", "The password, at most 72 bytes.");
     private static final Param.Given<String> NEW_PASSWORD =
@@ -53,8 +56,8 @@ final class AccountRoutes {
     private static final Param.Given<Boolean> OVERWRITE = Param.bool(
                     "overwrite", "Whether an existing user gets the password. The user nacos never does.")
             .orElse(false);
-    private static final Param<String> RESOURCE = Param.text(
-            "resource", "namespace:group:naming/service or namespace:group:config/dataId, with * as wildcard.");
+    private static final Param<String> RESOURCE =
+            name("resource", "namespace:group:naming/service or namespace:group:config/dataId, with * as wildcard.");
     private static final Param<String> ACTION = Param.text("action", "r, w, rw, or verbs separated by commas.");
     private static final ParamGroup<Permission> PERMISSION =
             permission(RequiredParams.of(RESOURCE), RequiredParams.of(ACTION));
@@ -184,6 +187,11 @@ final class AccountRoutes {
     private RouteGroup addPermissionWrites(RouteGroup group, Version version) {
         group.with(Access.CHANGE_ACCOUNTS).post("", grantOperation(version)).delete("", revokeOperation(version));
         return group;
+    }
+
+    private static Param<String> name(String parameter, String description) {
+        return Param.text(parameter, description)
+                .where(text -> text.length() <= NAME_MAX, "at most " + NAME_MAX + " characters");
     }
 
     private static ParamGroup<Permission> permission(Param.Given<String> resource, Param.Given<String> action) {

@@ -11,7 +11,6 @@ import io.registry.server.http.ResultBody;
 import io.registry.server.http.Routes;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -88,7 +87,7 @@ final class LogRoutes {
             throw NAME.refusal(name, "one of " + PART_NAMES);
         }
         Level level = Arrays.stream(Level.values())
-                .filter(known -> known.name().equals(levelName.toUpperCase(Locale.ROOT)))
+                .filter(known -> known.name().equalsIgnoreCase(levelName))
                 .findFirst()
                 .orElseThrow(() -> LEVEL.refusal(levelName, "one of " + LEVEL_NAMES));
         loggers.forEach(logger -> levels.accept(logger, level));

@@ -30,7 +30,10 @@ import java.util.List;
 final class LoginRoutes {
 
     private static final List<String> PATHS = List.of("/v1/auth/login", "/v1/auth/users/login", "/v3/auth/user/login");
-    private static final Param.Given<String> USER = RequiredParams.credential("username", "The user.");
+    /** An overlong name is a failed login like any other, which is counted and audited. */
+    private static final Param.Given<String> USER =
+            RequiredParams.of(RequiredParams.credential("username", "The user.").large());
+
     private static final Param.Given<String> PASSWORD = RequiredParams.credential("password", "The password.");
 
     private record LoginSources(List<LoginSource.Status> sources, List<GroupRoles.Mapping> groupRoles) {}

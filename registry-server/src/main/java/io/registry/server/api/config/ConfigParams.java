@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.TruthWords;
 import io.registry.server.auth.Resource;
+import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -55,6 +56,9 @@ final class ConfigParams {
 
     static final int IDS_MAX = 10_000;
 
+    /** Leaves room for spaces around the digits. */
+    private static final int ID_CHARS_MAX = 256;
+
     private static final Param<String> ID_LIST = Param.text(
                     "ids", "The ids of up to 10,000 entries as lists show them, separated by commas.")
             .large();
@@ -83,6 +87,7 @@ final class ConfigParams {
 
     /** Reads the id of an entry, also with the highest bit that lists of version 0.1 showed. */
     static long id(String name, String text) {
+        NodeLimits.checkText(name, text, ID_CHARS_MAX);
         try {
             return ConfigEntry.idOf(Long.parseUnsignedLong(text.strip()));
         } catch (NumberFormatException e) {

@@ -129,6 +129,19 @@ class ElementLimitsTest {
         assertRefused(http.form("fromEntry", list).get("/v3/admin/cs/config/list"), "'fromEntry'", "at most 512");
     }
 
+    @Test
+    void namesAndIdsThatCannotExistAreRefused() {
+        String endless = "1".repeat(2_000);
+
+        assertRefused(http.delete("/v3/auth/user", "username", endless), "'username'", "at most 1024");
+        assertRefused(http.delete("/v3/auth/role", "role", name, "username", endless), "'username'", "at most 1024");
+        assertRefused(
+                http.delete("/v3/auth/permission", "role", name, "resource", endless, "action", "r"),
+                "'resource'",
+                "at most 1024");
+        assertRefused(http.get("/v3/admin/cs/config/list", "ids", endless), "ids: 2000 characters", "at most 256");
+    }
+
     private Response publish(String more) {
         return http.body(Http.FORM, "dataId=d&content=x&group=" + name + "&" + more)
                 .post("/v1/cs/configs");

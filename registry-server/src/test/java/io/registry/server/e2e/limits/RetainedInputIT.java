@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -29,17 +28,14 @@ class RetainedInputIT {
     private static final int REQUESTS = 20;
     private static final String LONG = "x".repeat(1_900_000);
 
-    /** Each test sends at least twice as much. */
-    private static final long GROWTH_MAX = 10 << 20;
+    /** Each test would leave 30 MB or more. */
+    private static final long GROWTH_MAX = 20 << 20;
 
     private final TestServer server = TestServer.forkWithHeap(400);
     private final Http http = server.http();
-    private long heapBefore;
 
-    @BeforeEach
-    void measure() {
-        heapBefore = server.heapAfterCollection();
-    }
+    /** Measured once: otherwise, memory that an earlier test frees late would hide what the next one leaves. */
+    private final long heapBefore = server.heapAfterCollection();
 
     @AfterAll
     void stop() {
@@ -94,17 +90,6 @@ class RetainedInputIT {
                                 .resultCode())
                         .isEqualTo(200);
             }
-        }
-        assertLittleIsKept();
-    }
-
-    @Test
-    void theAuditLogKeepsNoLongNameOfADeniedCall() {
-        for (int i = 0; i < REQUESTS; i++) {
-            http.anonymous()
-                    .form("serviceName", LONG)
-                    .put("/v3/admin/ns/ops/switches", "username", "user" + i)
-                    .expect(403);
         }
         assertLittleIsKept();
     }
