@@ -134,7 +134,7 @@ class SpringVersionsIT {
             Applications.await(
                     "healthy",
                     () -> Applications.get(actuator, "/actuator/health/registry")
-                            .matches("200 \\{\"status\":\"UP\".*\"registered\":\"1 of 1\".*"));
+                            .matches("200 (?=.*\"status\":\"UP\").*\"registered\":\"1 of 1\".*"));
             Applications.await(
                     "up",
                     () -> Applications.get(actuator, "/actuator/serviceregistry")
