@@ -130,8 +130,8 @@ public class RealBeans {
         return new ThreadPoolTaskExecutor();
     }
 
-    /** As a default candidate, it would switch off Spring Boot's own pool. */
-    @Bean(defaultCandidate = false)
+    /** As a candidate for autowiring, it would switch off Spring Boot's own pool. */
+    @Bean(autowireCandidate = false)
     @RefreshScope
     @ConfigurationProperties("scoped-pool")
     HikariDataSource scopedPool() {
