@@ -80,7 +80,8 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 context,
                 heap.longPolls(properties.limits().subscriptionBytes()),
                 capacity.httpLimits.polls(),
-                heap.encodedChars());
+                heap.encodedChars(),
+                heap.textCache());
         HealthFeature health =
                 new HealthFeature(context, properties.healthCheck().newProbe(capacity.checkResolver));
         ClusterFeature cluster = cluster(context, base, state, sdk.server());
@@ -155,7 +156,8 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 base.tls().grpc(),
                 counters,
                 new Pushes(base.info().ip(), identity.id().toString(), identity.incarnation()),
-                base.properties().limits().node().batch());
+                base.properties().limits().node().batch(),
+                base.properties().heap().textCache());
     }
 
     private static ClusterFeature cluster(NodeContext context, NodeBase base, ReplicatedState state, SdkServer grpc) {

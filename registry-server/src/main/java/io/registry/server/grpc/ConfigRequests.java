@@ -50,27 +50,21 @@ public final class ConfigRequests {
     private final ConfigOperator configuration;
     private final ConfigListeners listeners;
     private final Authorizer authorizer;
+    private final TextResponses texts;
 
-    public ConfigRequests(ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer) {
+    public ConfigRequests(
+            ConfigOperator configuration, ConfigListeners listeners, Authorizer authorizer, long textCacheBytes) {
         this.configuration = configuration;
         this.listeners = listeners;
         this.authorizer = authorizer;
+        this.texts = new TextResponses(textCacheBytes);
     }
 
     CompletionStage<OutboundEnvelope> query(Caller caller, ConfigRequest.Query query) {
         ConfigKey key = key(query.entry());
         ConfigTexts.Served served = configuration.serve(key, caller.claims(query.tag()));
         return CompletableFuture.completedFuture(
-                served == null
-                        ? ConfigAnswers.absent()
-                        : ConfigAnswers.query(
-                                served.entry().text(),
-                                served.entry().md5(),
-                                served.type(),
-                                served.entry().encryptedDataKey(),
-                                served.changedMillis(),
-                                served.isBeta(),
-                                served.tag()));
+                served == null ? ConfigAnswers.absent() : texts.of(caller, key, served));
     }
 
     CompletionStage<OutboundEnvelope> publish(Caller caller, ConfigRequest.Publish publish) {

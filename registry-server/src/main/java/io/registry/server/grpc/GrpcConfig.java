@@ -25,7 +25,7 @@ public record GrpcConfig(
      * @param headerBytesMax maximum header size per call
      * @param callsMax maximum concurrent calls per connection
      * @param readyBytes pushes pause while a stream buffers more than this
-     * @param compressLists whether clients that accept gzip get lists of instances compressed
+     * @param compressLists whether clients that accept gzip get lists of instances and configuration texts compressed
      */
     public record Transport(
             int workers,
@@ -65,7 +65,7 @@ public record GrpcConfig(
      *
      * @param connectionBytesMax incomplete inbound messages of one connection; must exceed the message limit
      * @param allBytesMax incomplete inbound messages of all connections; at least {@code connectionBytesMax}
-     * @param outboundBytesMax unread outbound messages of all connections
+     * @param outboundBytesMax unread large messages to all connections; short responses may take as much again
      */
     public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax) {
 

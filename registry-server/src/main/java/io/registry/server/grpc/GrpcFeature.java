@@ -23,7 +23,8 @@ public final class GrpcFeature implements Feature {
             @Nullable PortTls tls,
             GrpcCounters counters,
             Pushes pushes,
-            int batchMax) {
+            int batchMax,
+            long textCacheBytes) {
         this.counters = counters;
         Authorizer authorizer = new Authorizer(node.policy(), node.audit());
         Operators operators = node.operators();
@@ -40,7 +41,7 @@ public final class GrpcFeature implements Feature {
                         node.core().subscriberWait(),
                         node.discovery(),
                         batchMax),
-                new ConfigRequests(node.configuration(), node.core().configListeners(), authorizer),
+                new ConfigRequests(node.configuration(), node.core().configListeners(), authorizer, textCacheBytes),
                 counters,
                 pushes,
                 node.loop(),

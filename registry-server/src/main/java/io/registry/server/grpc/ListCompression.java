@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.util.function.Function;
 
 /**
- * How the lists of one call are sent. gRPC would compress each message anew, so it gets messages that are already
+ * How the lists and texts of one call are sent. gRPC would compress each message anew, so it gets messages that are already
  * compressed, and a compressor that passes them on.
  */
 enum ListCompression {

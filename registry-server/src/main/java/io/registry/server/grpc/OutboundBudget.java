@@ -1,5 +1,6 @@
 package io.registry.server.grpc;
 
+import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.server.net.SharedArrays;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,13 +23,16 @@ import org.slf4j.LoggerFactory;
  */
 final class OutboundBudget {
 
-    /** Messages up to this size in bytes are not counted; other limits bound their number. */
+    /** Messages up to this size in bytes never wait. {@link UnreadResponses} and each stream's backlog bound them. */
     static final int SHORT_MAX = 16 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboundBudget.class);
 
     /** Waiters woken per release. Few, because one large message may use all the freed memory. */
     private static final int WAKE_BATCH = 16;
+
+    private static final int FIRST_BUFFER_BYTES = 4 * 1024;
+    private static final int BUFFER_BYTES_MAX = 1 << 20;
 
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
@@ -38,6 +42,18 @@ final class OutboundBudget {
 
     OutboundBudget(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /**
+     * Returns the memory that gRPC's copy of a message may take. It does not know the length of a compressed one in advance,
+     * so it begins with a buffer of 4 KB, and doubles the size of each further one up to 1 MB.
+     */
+    static int bufferBytes(OutboundEnvelope message) {
+        int size = message.size();
+        if (!message.isCompressed()) {
+            return size;
+        }
+        return size <= FIRST_BUFFER_BYTES ? FIRST_BUFFER_BYTES : size + Math.min(2 * size, BUFFER_BYTES_MAX);
     }
 
     long bytes() {

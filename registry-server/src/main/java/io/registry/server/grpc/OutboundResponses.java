@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Applies backpressure to the unary responses of one connection, whose client may request a lot and read nothing.
  *
  * <p>gRPC copies each response and buffers it until the client reads it. Responses above the connection's limit or the
- * {@link OutboundBudget} therefore queue here, where responses for the same revision of a service share their bytes.
+ * {@link OutboundBudget} therefore queue here, where responses for the same list or text share their bytes.
  *
  * <p><b>Threading</b>: any thread. Large responses are written on the transport's thread, in order with pushes.
  */
@@ -69,6 +69,8 @@ final class OutboundResponses {
     private void drain() {
         for (Response next = next(); next != null; next = next()) {
             transport.execute(next.write);
+            // gRPC makes its own copy, so the body need not stay on the heap until the client has read that.
+            next.write = () -> {};
         }
     }
 
@@ -113,9 +115,8 @@ final class OutboundResponses {
          * @return false if a large response would have to wait, and there is no memory for that
          */
         boolean send(OutboundEnvelope message, Runnable writing) {
-            int size = message.size();
             // Small responses skip the queue, so a health check does not wait behind a large list.
-            if (size <= OutboundBudget.SHORT_MAX) {
+            if (message.size() <= OutboundBudget.SHORT_MAX) {
                 if (hasInFlight()) {
                     // Must not overtake an older list that has been handed to the transport.
                     transport.execute(writing);
@@ -124,6 +125,7 @@ final class OutboundResponses {
                 }
                 return true;
             }
+            int size = OutboundBudget.bufferBytes(message);
             lock.lock();
             try {
                 if (over) {

@@ -106,8 +106,9 @@ final class StreamWriter {
     void write(OutboundEnvelope message) {
         waitingBytes.addAndGet(message.size());
         if (message.size() > OutboundBudget.SHORT_MAX) {
-            budget.take(message.size());
-            heldBytes.addAndGet(message.size());
+            int bytes = OutboundBudget.bufferBytes(message);
+            budget.take(bytes);
+            heldBytes.addAndGet(bytes);
             if (over) {
                 over();
             }

@@ -44,6 +44,11 @@ public record HeapShares(long heapBytes) {
         return (int) Math.min(Integer.MAX_VALUE, heapBytes / 128);
     }
 
+    /** The memory for cached gRPC responses with configuration texts, and as much again for those of HTTP. */
+    public long textCache() {
+        return heapBytes / 16;
+    }
+
     /** The memory for large Raft entries that wait for their commit. */
     public long largeProposals() {
         return Math.max(PROPOSALS_BYTES_MIN, heapBytes / 32);

@@ -112,7 +112,7 @@ final class GrpcFixture {
                 new ConfigOperator.Limits(1_000, 1_000, new HistoryOperator.Limits(30, Duration.ofDays(30), 1 << 20)),
                 ConfigOperator.TextCheck.NONE,
                 null);
-        return new ConfigRequests(configuration, core.configListeners, authorizer);
+        return new ConfigRequests(configuration, core.configListeners, authorizer, 1 << 20);
     }
 
     static NamingCalls namingCalls(CoreFixture core) {

@@ -18,9 +18,9 @@ public final class ConfigFeature implements Feature {
     private final HistoryExpiry historyExpiry;
 
     /** The limits are those of {@link ConfigPolls} and {@link LongTexts}. */
-    public ConfigFeature(NodeContext node, long heldMax, int requestsMax, int encodedCharsMax) {
+    public ConfigFeature(NodeContext node, long heldMax, int requestsMax, int encodedCharsMax, long textCacheBytes) {
         this.node = node;
-        longTexts = new LongTexts(encodedCharsMax);
+        longTexts = new LongTexts(encodedCharsMax, textCacheBytes);
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestsMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());

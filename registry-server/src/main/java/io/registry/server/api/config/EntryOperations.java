@@ -35,6 +35,12 @@ final class EntryOperations {
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
 
+    private enum Form {
+        TEXT,
+        JSON_TEXT,
+        JSON_ROW
+    }
+
     private final ConfigCalls calls;
     private final LongTexts longTexts;
 
@@ -91,7 +97,8 @@ final class EntryOperations {
         if (served == null) {
             return Response.jsonUtf8(404, (ConfigAnswers.ABSENT + "\n").getBytes(StandardCharsets.US_ASCII));
         }
-        return withHeaders(encode(served.entry(), () -> Response.text(200, text(call, served.entry()))), served);
+        return withHeaders(
+                share(call, served, Form.TEXT, () -> Response.text(200, text(call, served.entry()))), served);
     }
 
     Operation readV2Operation() {
@@ -105,7 +112,9 @@ final class EntryOperations {
         ConfigTexts.Served served = calls.serve(call);
         return served == null
                 ? Response.bare(404, ABSENT_V2)
-                : withHeaders(encode(served.entry(), () -> RecordJson.success(text(call, served.entry()))), served);
+                : withHeaders(
+                        share(call, served, Form.JSON_TEXT, () -> RecordJson.success(text(call, served.entry()))),
+                        served);
     }
 
     Operation readV3Operation() {
@@ -121,8 +130,10 @@ final class EntryOperations {
         ConfigTexts.Served served = calls.serve(call);
         return served == null
                 ? ResultBody.error(200, ResultBody.Code.NOT_FOUND, ConfigAnswers.ABSENT)
-                : encode(
-                        served.entry(),
+                : share(
+                        call,
+                        served,
+                        Form.JSON_ROW,
                         () -> RecordJson.success(EntryRow.of(
                                 call.params().get(ConfigParams.KEY),
                                 served,
@@ -157,6 +168,10 @@ final class EntryOperations {
                 entry == null
                         ? null
                         : CatalogRow.of(entry, calls.configuration().history().newest(key)));
+    }
+
+    private Response share(HttpCall call, ConfigTexts.Served served, Form form, Supplier<Response> response) {
+        return longTexts.share(call.params().get(ConfigParams.KEY), served, form, response);
     }
 
     private <T> T encode(ConfigEntry entry, Supplier<T> response) {

@@ -2,13 +2,17 @@ package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.config.EncodedTexts;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigTexts;
+import io.registry.server.http.Response;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Limits how much text is encoded for responses at once. That takes several times a text's size, and the budget for
- * responses counts only the result.
+ * responses counts only the result. Clients that read the same text share that result.
  *
  * <p><b>Threading</b>: thread-safe; blocks a Tomcat thread until its turn.
  */
@@ -21,10 +25,17 @@ final class LongTexts {
 
     private final int charsMax;
     private final Semaphore room;
+    private final EncodedTexts<Response> cache;
 
-    LongTexts(int charsMax) {
+    LongTexts(int charsMax, long cacheBytes) {
         this.charsMax = charsMax;
         this.room = new Semaphore(charsMax, true);
+        this.cache = new EncodedTexts<>(cacheBytes, Response::length);
+    }
+
+    /** Returns the response that all clients get for a text in one form, and builds it if need be. */
+    Response share(ConfigKey key, ConfigTexts.Served served, Enum<?> form, Supplier<Response> response) {
+        return encode(served.entry().content().length(), () -> cache.get(key, served, form, response));
     }
 
     /** Builds a response with so many characters of text. One beyond the limit is built alone. */

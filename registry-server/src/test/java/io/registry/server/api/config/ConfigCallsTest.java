@@ -41,7 +41,12 @@ class ConfigCallsTest {
 
     ConfigCallsTest() {
         new ConfigRoutes(
-                        member.configuration, member.polls, new LongTexts(2 << 20), member.policy(), () -> 0, event -> {
+                        member.configuration,
+                        member.polls,
+                        new LongTexts(2 << 20, 1 << 20),
+                        member.policy(),
+                        () -> 0,
+                        event -> {
                             RegistryEvent.Operated write = (RegistryEvent.Operated) event;
                             audited.add(write.action() + " " + write.detail());
                         })

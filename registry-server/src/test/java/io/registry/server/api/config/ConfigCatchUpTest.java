@@ -30,7 +30,7 @@ class ConfigCatchUpTest {
         new ConfigRoutes(
                         member.configuration,
                         member.polls,
-                        new LongTexts(2 << 20),
+                        new LongTexts(2 << 20, 1 << 20),
                         member.policy(),
                         () -> 0,
                         event -> {})

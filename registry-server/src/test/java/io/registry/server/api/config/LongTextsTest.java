@@ -13,7 +13,7 @@ class LongTextsTest {
 
     @Test
     void longTextWaitsForAnotherAndAShortOneDoesNot() throws InterruptedException {
-        LongTexts texts = new LongTexts(2 << 20);
+        LongTexts texts = new LongTexts(2 << 20, 1 << 20);
         AtomicBoolean encoded = new AtomicBoolean();
         Thread second = new Thread(() -> texts.encode(LONG, () -> encoded.getAndSet(true)));
 
