@@ -25,6 +25,7 @@ public final class Envelope {
     private final int offset;
     private final int length;
     private final @Nullable String defect;
+    private final boolean tooLarge;
 
     Envelope(String type, Map<String, String> headers, String clientIp, byte[] array, int offset, int length) {
         this.type = type;
@@ -34,9 +35,10 @@ public final class Envelope {
         this.offset = offset;
         this.length = length;
         this.defect = null;
+        this.tooLarge = false;
     }
 
-    private Envelope(String defect) {
+    private Envelope(String defect, boolean tooLarge) {
         this.type = "";
         this.headers = Map.of();
         this.clientIp = "";
@@ -44,6 +46,7 @@ public final class Envelope {
         this.offset = 0;
         this.length = 0;
         this.defect = defect;
+        this.tooLarge = tooLarge;
     }
 
     /**
@@ -53,7 +56,12 @@ public final class Envelope {
      * @param defect the error message for the sender
      */
     static Envelope malformed(String defect) {
-        return new Envelope(defect);
+        return new Envelope(defect, false);
+    }
+
+    /** Like {@link #malformed}, for a message that gRPC has stopped decompressing at its limit. */
+    static Envelope tooLarge(String defect) {
+        return new Envelope(defect, true);
     }
 
     /**
@@ -69,6 +77,11 @@ public final class Envelope {
     /** Returns why the message is unreadable, or null. All other fields of an unreadable message are empty. */
     public @Nullable String defect() {
         return defect;
+    }
+
+    /** Returns whether the {@link #defect()} is that the message exceeds gRPC's limit after decompression. */
+    public boolean isTooLarge() {
+        return tooLarge;
     }
 
     /** Returns the payload type; empty if the sender set none. */

@@ -3,6 +3,7 @@ package io.registry.proto.envelope;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor.Marshaller;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,11 @@ final class InboundMarshaller implements Marshaller<Envelope> {
             return Envelope.decode(readAll(stream));
         } catch (MalformedEnvelopeException e) {
             return Envelope.malformed(String.valueOf(e.getMessage()));
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                throw e;
+            }
+            return Envelope.tooLarge(String.valueOf(e.getStatus().getDescription()));
         } catch (IOException e) {
             throw Status.INTERNAL
                     .withDescription("message cannot be read")

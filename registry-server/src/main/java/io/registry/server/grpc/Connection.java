@@ -59,6 +59,7 @@ final class Connection {
     private final AtomicLong unfinishedBytes = new AtomicLong();
     private final AtomicLong firstExpiry = new AtomicLong(Principal.NO_END);
     private final OutboundResponses answers;
+    private final UnreadResponses.Backlog backlog = new UnreadResponses.Backlog();
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private volatile @Nullable StreamWriter stream;
     private volatile Origin origin;
@@ -268,6 +269,10 @@ final class Connection {
 
     OutboundResponses answers() {
         return answers;
+    }
+
+    UnreadResponses.Backlog backlog() {
+        return backlog;
     }
 
     /** Adjusts the bytes buffered for incomplete inbound messages and returns the new total. */

@@ -5,9 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.registry.server.net.RateLimitedLog;
-import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,22 +29,21 @@ final class InboundBudget extends ServerStreamTracer.Factory {
     private static final int CHUNK_OVERHEAD_BYTES = 256;
 
     /** The heap for a call that still waits for its first byte, as measured. */
-    private static final int CALL_BYTES = 2_048;
+    static final int CALL_BYTES = 2_048;
 
     private final GrpcConfig.Unfinished limits;
     private final ConnectionManager manager;
     private final GrpcCounters counters;
     private final RateLimitedLog log;
     private final AtomicLong allBytes = new AtomicLong();
-
-    /** The connection that was last closed to free memory. */
-    private final AtomicReference<@Nullable Connection> lastEvicted = new AtomicReference<>();
+    private final EvictionOrder evictions;
 
     InboundBudget(GrpcConfig.Unfinished limits, ConnectionManager manager, GrpcCounters counters, LongSupplier nanos) {
         this.limits = limits;
         this.manager = manager;
         this.counters = counters;
         this.log = new RateLimitedLog(nanos);
+        this.evictions = new EvictionOrder(manager, Connection::unfinishedBytes);
     }
 
     long bytes() {
@@ -78,16 +75,9 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         return new CallTracer(this);
     }
 
-    /** Closes the connection that holds the most, unless the previous one has yet to release its bytes. */
     private void makeRoom() {
-        Connection last = lastEvicted.get();
-        if (last != null && last.unfinishedBytes() > 0) {
-            return;
-        }
-        Connection most = manager.all().stream()
-                .max(Comparator.comparingLong(Connection::unfinishedBytes))
-                .orElse(null);
-        if (most == null || !lastEvicted.compareAndSet(last, most)) {
+        Connection most = evictions.next();
+        if (most == null) {
             return;
         }
         counters.unfinished.increment();

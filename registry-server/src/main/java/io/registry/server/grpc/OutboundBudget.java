@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutboundBudget {
 
-    /** Messages up to this size in bytes never wait. {@link UnreadResponses} and each stream's backlog bound them. */
+    /** Messages up to this size in bytes do not wait here. {@link UnreadResponses} and each stream's backlog bound them. */
     static final int SHORT_MAX = 16 * 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboundBudget.class);

@@ -45,6 +45,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
     private final Readiness readiness;
     private final ConnectionManager manager;
+    private final UnreadResponses unread;
     private final Authorizer authorizer;
     private final RequestTable.Targets targets;
     private final ListCompression offered;
@@ -56,6 +57,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     RequestAcceptor(
             Readiness readiness,
             ConnectionManager manager,
+            UnreadResponses unread,
             Authorizer authorizer,
             NamingCalls calls,
             ConfigRequests configuration,
@@ -64,6 +66,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             LongSupplier nanos) {
         this.readiness = readiness;
         this.manager = manager;
+        this.unread = unread;
         this.authorizer = authorizer;
         this.targets = new RequestTable.Targets(calls, configuration);
         this.offered = offered;
@@ -207,8 +210,10 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     }
 
     /** An unreadable envelope has no type to respond to, so its call ends with this status. */
-    static Status malformed(String defect) {
-        return Status.INVALID_ARGUMENT.withDescription("malformed envelope: " + defect);
+    static Status malformed(Envelope message) {
+        return message.isTooLarge()
+                ? Status.RESOURCE_EXHAUSTED.withDescription(message.defect())
+                : Status.INVALID_ARGUMENT.withDescription("malformed envelope: " + message.defect());
     }
 
     private static CompletionStage<OutboundEnvelope> now(OutboundEnvelope answer) {
@@ -222,6 +227,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         private final ListCompression compression;
         private final InboundBudget.CallTracer tracer;
         private final OutboundResponses.Response response;
+        private final UnreadResponses.Call memory;
         private @Nullable Envelope message;
         private boolean refused;
 
@@ -235,15 +241,15 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             this.compression = compression;
             this.tracer = tracer;
             this.response = connection.answers().begin();
+            this.memory = unread.begin(connection);
         }
 
         @Override
         public void onMessage(Envelope received) {
-            String defect = received.defect();
-            if (defect != null && !refused) {
+            if (received.defect() != null && !refused) {
                 counters.malformed.increment();
                 refused = true;
-                call.close(malformed(defect), new Metadata());
+                call.close(malformed(received), new Metadata());
             }
             if (refused) {
                 return;
@@ -258,6 +264,10 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         @Override
         public void onHalfClose() {
+            memory.whenRoom(this::respond);
+        }
+
+        private void respond() {
             tracer.complete();
             if (refused) {
                 return;
@@ -281,16 +291,19 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
 
         @Override
         public void onComplete() {
+            memory.over();
             response.over();
         }
 
         @Override
         public void onCancel() {
+            memory.over();
             response.over();
         }
 
         private void send(String type, OutboundEnvelope answer) {
             OutboundEnvelope sent = within(connection.limit(), answer);
+            memory.add(sent);
             if (!response.send(sent, () -> write(sent))) {
                 String text = "too many large responses wait for clients to read, try again later";
                 send(type, failed(type, new RegistryException(ErrorCode.OVERLOADED, text)));
@@ -311,6 +324,10 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             } catch (IllegalStateException e) {
                 // The call was closed after the check above.
                 LOG.debug("response dropped, call already closed: type={}", answer.type());
+            } catch (Error e) {
+                // The stage that this runs in would swallow it.
+                Failures.escalate(e);
+                throw e;
             }
         }
     }

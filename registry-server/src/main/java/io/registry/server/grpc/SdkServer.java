@@ -71,6 +71,7 @@ public final class SdkServer {
     private final RequestAcceptor requests;
     private final StreamAcceptor streams;
     private final InboundBudget unfinished;
+    private final UnreadResponses unread;
     private @Nullable Server server;
     private @Nullable EventLoopGroup boss;
     private @Nullable EventLoopGroup workers;
@@ -83,7 +84,8 @@ public final class SdkServer {
             RightsWatch rights,
             RequestAcceptor requests,
             StreamAcceptor streams,
-            InboundBudget unfinished) {
+            InboundBudget unfinished,
+            UnreadResponses unread) {
         this.config = config;
         this.sockets = sockets;
         this.manager = manager;
@@ -92,6 +94,7 @@ public final class SdkServer {
         this.requests = requests;
         this.streams = streams;
         this.unfinished = unfinished;
+        this.unread = unread;
     }
 
     /**
@@ -136,6 +139,7 @@ public final class SdkServer {
                 millis,
                 nanos);
         InboundBudget unfinished = new InboundBudget(config.unfinished(), manager, counters, nanos);
+        UnreadResponses unread = new UnreadResponses(config.unfinished().outboundBytesMax(), manager, counters, nanos);
         ConnectionSetup setup = new ConnectionSetup(
                 manager, pushes, counters, config.transport().clientMessageBytes());
         return new SdkServer(
@@ -147,14 +151,16 @@ public final class SdkServer {
                 new RequestAcceptor(
                         readiness,
                         manager,
+                        unread,
                         authorizer,
                         calls,
                         configuration,
                         config.transport().compression(),
                         counters,
                         nanos),
-                new StreamAcceptor(setup, manager, connections, counters, nanos, config.transport()),
-                unfinished);
+                new StreamAcceptor(setup, manager, unread, connections, counters, nanos, config.transport()),
+                unfinished,
+                unread);
     }
 
     public void start() throws IOException {
@@ -211,9 +217,9 @@ public final class SdkServer {
         return manager;
     }
 
-    /** Returns the bytes of large outbound messages that clients have not read. */
+    /** Returns the bytes of responses and large pushes that clients have not read. */
     public long outboundBytes() {
-        return manager.outbound().bytes();
+        return manager.outbound().bytes() + unread.bytes();
     }
 
     /** Returns the bytes of incomplete inbound messages. */

@@ -26,6 +26,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
 
     private final ConnectionSetup setup;
     private final ConnectionManager manager;
+    private final UnreadResponses unread;
     private final ConnectionOperator operator;
     private final GrpcCounters counters;
     private final LongSupplier nanos;
@@ -34,12 +35,14 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
     StreamAcceptor(
             ConnectionSetup setup,
             ConnectionManager manager,
+            UnreadResponses unread,
             ConnectionOperator operator,
             GrpcCounters counters,
             LongSupplier nanos,
             GrpcConfig.Transport transport) {
         this.setup = setup;
         this.manager = manager;
+        this.unread = unread;
         this.operator = operator;
         this.counters = counters;
         this.nanos = nanos;
@@ -109,6 +112,7 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         private final Connection connection;
         private final ListCompression compression;
         private final StreamWriter writer;
+        private final UnreadResponses.Call memory;
         private boolean readPaused;
 
         Stream(ServerCall<Envelope, OutboundEnvelope> call, Connection connection, ListCompression compression) {
@@ -117,19 +121,23 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
             this.compression = compression;
             this.writer = new StreamWriter(
                     call, connection.transport(), transport.readyBytes(), manager.outbound(), this::onReady);
+            this.memory = unread.begin(connection);
         }
 
         @Override
         public void onMessage(Envelope message) {
-            String defect = message.defect();
-            if (defect != null) {
+            if (message.defect() != null) {
                 counters.malformed.increment();
                 ended();
-                writer.end(RequestAcceptor.malformed(defect));
+                writer.end(RequestAcceptor.malformed(message));
                 return;
             }
             if (message.type().equals(ConnectionSetupRequest.TYPE)) {
                 setup.accept(connection, writer, compression, message);
+                if (!isTheStream()) {
+                    // Each further stream could hold a backlog of replies, and gRPC does not tell when one is read.
+                    memory.add(InboundBudget.CALL_BYTES);
+                }
                 if (!writer.isReady()) {
                     // Every setup gets a reply, so stop reading from a client that repeats it and reads nothing.
                     readPaused = true;
@@ -162,11 +170,13 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
 
         @Override
         public void onComplete() {
+            memory.over();
             writer.over();
         }
 
         @Override
         public void onCancel() {
+            memory.over();
             writer.over();
             if (isTheStream()) {
                 manager.broke(connection);

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.registry.proto.envelope.OutboundEnvelope;
+import io.registry.server.core.event.Failures;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -186,6 +187,7 @@ final class StreamWriter {
         } catch (RuntimeException | Error e) {
             // The stream was closed already, or this failure closed it. Its listener cleans up.
             closed = true;
+            Failures.escalate(e);
         }
     }
 }

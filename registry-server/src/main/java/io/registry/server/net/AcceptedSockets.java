@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks a port's accepted sockets by remote address.
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed close needs no handling
 public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Sockets {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AcceptedSockets.class);
 
     private final ConcurrentMap<SocketAddress, Channel> open = new ConcurrentHashMap<>();
     private final ConcurrentMap<EventLoop, TransportThread> threads = new ConcurrentHashMap<>();
@@ -123,8 +127,20 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         if (tls != null) {
             channel.pipeline().addFirst(new OptionalTlsHandler(tls, firstByteTimeout));
         }
-        channel.pipeline().addFirst(new FirstBytesHandler());
+        channel.pipeline().addFirst(new ReadErrorHandler(), new FirstBytesHandler());
         return true;
+    }
+
+    /** gRPC takes a lack of memory for a broken connection. In the log, it ends a server that can no longer read. */
+    private static final class ReadErrorHandler extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof Error) {
+                LOG.error("failed to read from a socket", cause);
+            }
+            context.fireExceptionCaught(cause);
+        }
     }
 
     private final class FirstBytesHandler extends ChannelInboundHandlerAdapter {

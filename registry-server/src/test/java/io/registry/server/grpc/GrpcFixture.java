@@ -67,10 +67,12 @@ final class GrpcFixture {
                 ids,
                 core.time::wallMillis,
                 nanos);
+        UnreadResponses unread = new UnreadResponses(1 << 20, manager, counters, nanos);
         streams = new StreamAcceptor(
                 new ConnectionSetup(
                         manager, pushes, counters, config.transport().clientMessageBytes()),
                 manager,
+                unread,
                 core.operators.connections(),
                 counters,
                 nanos,
@@ -81,6 +83,7 @@ final class GrpcFixture {
         requests = new RequestAcceptor(
                 readiness,
                 manager,
+                unread,
                 authorizer,
                 namingCalls(core),
                 configCalls(core, authorizer),

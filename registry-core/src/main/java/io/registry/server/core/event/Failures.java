@@ -23,8 +23,8 @@ public final class Failures {
     }
 
     /**
-     * Calls {@link #fatal} if a caught failure comes from a class that cannot be loaded, or from the JVM itself.
-     * Other errors only fail their call, because the input of a client may provoke them.
+     * Calls {@link #fatal} if a caught failure comes from a class that cannot be loaded, from the JVM itself, or from
+     * a lack of direct memory. Other errors only fail their call, because the input of a client may provoke them.
      */
     public static void escalate(@Nullable Throwable failure) {
         Throwable cause = failure;
@@ -32,11 +32,18 @@ public final class Failures {
             if (cause instanceof Error error
                     && (error instanceof LinkageError
                             || error instanceof ServiceConfigurationError
-                            || error instanceof InternalError)) {
+                            || error instanceof InternalError
+                            || lacksDirectMemory(error))) {
                 fatal(error);
                 return;
             }
         }
+    }
+
+    /** {@code ExitOnOutOfMemoryError} misses this case. The JDK and Netty tell it from the others only by the message. */
+    private static boolean lacksDirectMemory(Error error) {
+        return error instanceof OutOfMemoryError
+                && String.valueOf(error.getMessage()).contains(" of direct ");
     }
 
     /** Treats an error as uncaught, which ends the server's own process. Inside another program it may return. */
