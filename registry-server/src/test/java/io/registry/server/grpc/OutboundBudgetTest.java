@@ -123,6 +123,20 @@ class OutboundBudgetTest {
         assertThat(deaf.connection().registered()).isFalse();
     }
 
+    @Test
+    void repliesOnAFurtherStreamCountAsUnread() {
+        GrpcFixture.Client faulty = node.connect();
+        GrpcFixture.Client other = node.connect();
+        GrpcFixture.Stream further = node.stream(faulty.connection());
+
+        for (int i = 0; i < 1_000 && faulty.connection().registered(); i++) {
+            further.say("ConnectionSetupRequest", GrpcFixture.SETUP);
+        }
+
+        assertThat(String.valueOf(faulty.stream().call().ended)).contains("RESOURCE_EXHAUSTED", "at most 1048576");
+        assertThat(other.connection().registered()).isTrue();
+    }
+
     private static OutboundEnvelope megabyte() {
         return OutboundEnvelope.answer("Response", new byte[1 << 20]);
     }

@@ -144,9 +144,20 @@ public final class SdkConnection implements AutoCloseable {
 
     /** Like {@link #register(int)}, for a client that accepts gzip. */
     public static SdkConnection registerWithGzip(int port) {
-        return register(new SdkConnection(channel("127.0.0.1", port + 1000)
+        return register(openWithGzip(port));
+    }
+
+    /** Like {@link #open}, for a client that accepts gzip. */
+    public static SdkConnection openWithGzip(int port) {
+        return new SdkConnection(channel("127.0.0.1", port + 1000)
                 .decompressorRegistry(DecompressorRegistry.getDefaultInstance())
-                .build()));
+                .build());
+    }
+
+    /** Like {@link #register(int)}, with a flow-control window for each call. */
+    public static SdkConnection registerWithWindow(int port, int bytes) {
+        return register(new SdkConnection(
+                channel("127.0.0.1", port + 1000).flowControlWindow(bytes).build()));
     }
 
     private static SdkConnection register(SdkConnection connection) {
@@ -154,6 +165,20 @@ public final class SdkConnection implements AutoCloseable {
         connection.setup(SETUP);
         connection.awaitPush("SetupAckRequest");
         return connection;
+    }
+
+    /** Starts a call with one message. Nothing of the response is read until the caller requests it. */
+    public <T> ClientCall<byte[], T> call(
+            MethodDescriptor<byte[], T> method,
+            CallOptions options,
+            String type,
+            String json,
+            ClientCall.Listener<T> listener) {
+        ClientCall<byte[], T> call = channel.newCall(method, options);
+        call.start(listener, new Metadata());
+        call.sendMessage(Envelope.of(type, Map.of(), CLIENT_IP, json).encoded());
+        call.halfClose();
+        return call;
     }
 
     /** Sends a server check. */

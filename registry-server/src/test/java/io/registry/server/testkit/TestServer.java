@@ -125,9 +125,7 @@ public final class TestServer implements AutoCloseable {
 
     /** Prepares a process on a port of 127.0.0.1, with a heap and JVM options of its own, for {@link #launch}. */
     public static TestServer prepare(int port, int megabytes, String javaOptions, String... options) {
-        Starter script = Starter.ofScript(megabytes);
-        Starter starter = new Starter(script.command(), script.javaOptions() + " " + javaOptions);
-        return new TestServer(starter, Place.onLoopback(port), newDirectory(), List.of(options));
+        return prepared(true, Place.onLoopback(port), List.of(options)).withJvm(megabytes, javaOptions);
     }
 
     /** Prepares a process that runs a command of the test's own. */
@@ -146,6 +144,13 @@ public final class TestServer implements AutoCloseable {
     public TestServer startedBy(Path script) {
         String javaOptions = Objects.requireNonNull(starter, "not a process").javaOptions();
         return new TestServer(new Starter(List.of("sh", script.toString()), javaOptions), place, directory, options);
+    }
+
+    /** Returns this server as a process with a heap and JVM options of its own; this one must not run. */
+    public TestServer withJvm(int megabytes, String javaOptions) {
+        Starter script = Starter.ofScript(megabytes);
+        return new TestServer(
+                new Starter(script.command(), script.javaOptions() + " " + javaOptions), place, directory, options);
     }
 
     /** Returns this server with other options, over the same ports and directory; this one must not run. */

@@ -163,6 +163,19 @@ class ClientMessageLimitTest {
         }
     }
 
+    @Test
+    void aCompressedTextCountsWithItsFullSize(TestServer server) {
+        try (ConfigClient client =
+                new ConfigClient(SdkConnection.openWithGzip(server.port()), Unique.name("texts"), "")) {
+            client.connection().setup(declaring("65536"));
+            client.connection().awaitPush("SetupAckRequest");
+            ok("ConfigPublishResponse", client.publish("large", "x".repeat(70_000)));
+
+            refused("ConfigQueryResponse", TOO_LARGE, client.query("large"));
+            ok("ConfigRemoveResponse", client.ask("ConfigRemoveRequest", "large"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"65535", "268435457", "10MB"})
     void aSetupWithAnInvalidLimitIsRejected(String limit, TestServer server) {

@@ -3,6 +3,10 @@ package io.registry.server.e2e.limits;
 import static io.registry.server.testkit.WireAssert.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
@@ -65,6 +69,33 @@ class TransportLimitsTest {
             for (CompletableFuture<Message> answer : answers) {
                 ok("HealthCheckResponse", answer.get(SOON.toSeconds(), TimeUnit.SECONDS));
             }
+        }
+    }
+
+    @Test
+    void aMessageThatUnpacksBeyondTheLimitEndsItsCallAndNamesTheLimit() throws Exception {
+        try (SdkConnection client = SdkConnection.register(server.port())) {
+            for (var method : List.of(SdkConnection.UNARY, SdkConnection.STREAM)) {
+                CompletableFuture<Status> end = new CompletableFuture<>();
+                ClientCall.Listener<byte[]> listener = new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status);
+                    }
+                };
+                client.call(
+                                method,
+                                CallOptions.DEFAULT.withCompression("gzip"),
+                                "HealthCheckRequest",
+                                " ".repeat(10 << 20),
+                                listener)
+                        .request(1);
+
+                Status status = end.get(SOON.toSeconds(), TimeUnit.SECONDS);
+                assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+                assertThat(status.getDescription()).contains("10485760");
+            }
+            ok("HealthCheckResponse", client.healthCheck());
         }
     }
 
