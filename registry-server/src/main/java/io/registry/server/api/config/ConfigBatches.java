@@ -127,10 +127,8 @@ final class ConfigBatches {
             }
             chars += entry.content().length();
             if (chars > ConfigArchive.BYTES_MAX) {
-                throw Params.refusal(
-                        "body",
-                        "texts of " + chars + " characters or more",
-                        "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
+                // Each draft holds a copy of its text, so the rest are only counted for the refusal.
+                continue;
             }
             ConfigKey target = ConfigNames.key(
                     namespace, orElse(copy.group(), source.group()), orElse(copy.dataId(), source.dataId()));
@@ -139,6 +137,12 @@ final class ConfigBatches {
             }
         }
         authorize(policy, call, Rule.OPERATE, drafts.keySet());
+        if (chars > ConfigArchive.BYTES_MAX) {
+            throw Params.refusal(
+                    "body",
+                    "texts of " + chars + " characters",
+                    "at most " + ConfigArchive.BYTES_MAX + "; clone fewer");
+        }
         drafts.forEach(configuration::check);
         return drafts;
     }
