@@ -99,6 +99,8 @@ export default {
   'text.records-set-aside': '{subject} cannot receive the records of {count} clients and serves their old instances.',
   'advice.records-set-aside':
     'Upgrade it, if it is older than the others; the log of the reporting member names the clients.',
+  'text.clock-ahead': 'The clock of {subject} is {seconds} s ahead of that of another member.',
+  'advice.clock-ahead': 'Compare the clocks of all members, and have NTP set them.',
   'text.clock-behind': 'The clock of {subject} is {seconds} s behind that of another member.',
   'advice.clock-behind': 'Compare the clocks of all members, and have NTP set them.',
   'text.certificate-ends': 'The certificate of {subject} ends at {endsMillis}.',

@@ -68,6 +68,8 @@ export default {
   'text.no-replication':
     '{subject} 在 {address} 上收不到多数节点的消息，其临时实例列表不完整或已过时。Raft 正常：仍可修改配置、持久化实例和账号。',
   'advice.no-replication': '请向其他节点开放 {address}，并让所有节点使用相同的 registry.distro.transport。',
+  'text.clock-ahead': '{subject} 的时钟比另一节点快 {seconds} 秒。',
+  'advice.clock-ahead': '请核对所有节点的时钟，并使用 NTP 校时。',
   'text.clock-behind': '{subject} 的时钟比另一节点慢 {seconds} 秒。',
   'advice.clock-behind': '请核对所有节点的时钟，并使用 NTP 校时。',
   'text.no-instances': '{service} 的实例已全部消失，仍有 {count} 个订阅。',

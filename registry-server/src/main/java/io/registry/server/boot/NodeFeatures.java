@@ -78,6 +78,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
         DnsFeature dns = new DnsFeature(context, properties.dns(), info.ip());
         ConfigFeature config = new ConfigFeature(
                 context,
+                state.clocks(),
                 heap.longPolls(properties.limits().subscriptionBytes()),
                 capacity.httpLimits.polls(),
                 heap.encodedChars(),

@@ -14,6 +14,7 @@ import io.registry.server.core.config.ConfigEvents;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MajorityClock;
 import io.registry.server.core.member.MemberLookup;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.Membership;
@@ -26,6 +27,7 @@ import io.registry.server.core.persistent.Staleness;
 import io.registry.server.core.replication.DistroSampler;
 import io.registry.server.core.service.EmptyServiceSweep;
 import io.registry.server.core.service.OverrideWatch;
+import io.registry.server.diagnostics.ClockProblems;
 import io.registry.server.diagnostics.ForeignNodeProblems;
 import io.registry.server.diagnostics.GrayProblems;
 import io.registry.server.diagnostics.ListProblems;
@@ -90,6 +92,7 @@ final class ReplicatedState {
     private final PeerChannel peers;
     private final DistroSampler sampler;
     private final Members members;
+    private final MajorityClock clocks;
     private final WarmRestart snapshot;
     private final PushMetrics pushMetrics;
     private final Core core;
@@ -126,6 +129,7 @@ final class ReplicatedState {
                 local.clock()::monotonicMillis,
                 new PeerJson(),
                 threads.clusterCalls());
+        clocks = new MajorityClock(members, local.clock()::wallMillis);
         snapshot = new WarmRestart(
                 properties.dataDir(),
                 properties.distro().snapshotInterval(),
@@ -239,6 +243,10 @@ final class ReplicatedState {
         return overrideExpiry;
     }
 
+    MajorityClock clocks() {
+        return clocks;
+    }
+
     Members members() {
         return members;
     }
@@ -327,6 +335,7 @@ final class ReplicatedState {
                 properties.peersOverHttp() ? ClusterMember::http : ClusterMember::cluster,
                 local.clock()));
         problems.add(new ForeignNodeProblems(raft::foreignNodes));
+        problems.add(new ClockProblems(clocks::readings, local.clock()::monotonicMillis));
         problems.add(new LossProblems(local.protection()));
         problems.add(new GrayProblems(local.store(), local.clock()::wallMillis));
         problems.addBlocking(found -> {

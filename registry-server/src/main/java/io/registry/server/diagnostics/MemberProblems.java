@@ -27,8 +27,6 @@ public final class MemberProblems implements ProblemSource {
     /** Shorter differences are normal: replication repairs them within seconds. */
     private static final Duration DIFFERENCE_MAX = Duration.ofSeconds(30);
 
-    private static final Duration DRIFT_MAX = Duration.ofSeconds(5);
-
     /** Shorter than a member takes to count as down, so a confirmation from before a crash is too old by then. */
     private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(3);
 
@@ -68,10 +66,6 @@ public final class MemberProblems implements ProblemSource {
         } else if (!status.majority()) {
             Map<String, ?> values = Map.of("needed", members / 2 + 1, "total", members);
             found.accept(Reason.NO_MAJORITY.critical(address(membership.self()), values));
-        }
-        if (status.driftMillis() > DRIFT_MAX.toMillis()) {
-            found.accept(Reason.CLOCK_BEHIND.warning(
-                    address(status.self()), Map.of("seconds", status.driftMillis() / 1000)));
         }
         status.peers().forEach(peer -> between(peer, onlyRaft, found));
     }

@@ -1,6 +1,8 @@
 package io.registry.server.core.member;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -22,6 +24,19 @@ public final class MajorityClock {
     public MajorityClock(Members members, LongSupplier wallMillis) {
         this.members = members;
         members.handleAsync(READ, query -> CompletableFuture.completedFuture(new Reading(wallMillis.getAsLong())));
+    }
+
+    /** Returns the wall clock of each member that answers within {@link Members#DEADLINE}, by its HTTP address. */
+    public CompletableFuture<Map<String, Long>> readings() {
+        return members.askAll(READ, new Query()).thenApply(results -> {
+            Map<String, Long> times = new HashMap<>();
+            for (MemberResult<Reading> result : results) {
+                if (result.value() != null) {
+                    times.put(result.member().http(), result.value().wallMillis());
+                }
+            }
+            return times;
+        });
     }
 
     /** Returns the latest time that the clocks of a majority have reached; 0 unless a majority answers. */

@@ -125,6 +125,10 @@ public enum Reason {
             Kind.RECORDS_SET_ASIDE,
             "{subject} cannot receive the records of {count} clients and serves their old instances.",
             "Upgrade it, if it is older than the others; the log of the reporting member names the clients."),
+    CLOCK_AHEAD(
+            Kind.CLOCK,
+            "The clock of {subject} is {seconds} s ahead of that of another member.",
+            "Compare the clocks of all members, and have NTP set them."),
     CLOCK_BEHIND(
             Kind.CLOCK,
             "The clock of {subject} is {seconds} s behind that of another member.",

@@ -54,6 +54,10 @@ class MajorityClockTest {
         }
 
         assertThat(asking.get(0).wallMillis()).isCompletedWithValue(expected);
+        assertThat(asking.get(0).readings().join())
+                .containsEntry("n0:1", Long.parseLong(times.get(0)))
+                .hasSize((int)
+                        times.stream().filter(time -> time.matches("\\d+")).count());
     }
 
     private record Fixed(NodeId self, List<ClusterMember> members) implements Membership {

@@ -18,13 +18,18 @@ public final class ConfigFeature implements Feature {
     private final HistoryExpiry historyExpiry;
 
     /** The limits are those of {@link ConfigPolls} and {@link LongTexts}. */
-    public ConfigFeature(NodeContext node, long heldMax, int requestsMax, int encodedCharsMax, long textCacheBytes) {
+    public ConfigFeature(
+            NodeContext node,
+            MajorityClock majority,
+            long heldMax,
+            int requestsMax,
+            int encodedCharsMax,
+            long textCacheBytes) {
         this.node = node;
         longTexts = new LongTexts(encodedCharsMax, textCacheBytes);
         polls = new ConfigPolls(node.configuration(), node.policy(), node.loop(), heldMax, requestsMax);
         listeners = new ListenerQueries(
                 node.configuration(), node.core().configListeners(), polls, node.members(), node.policy());
-        MajorityClock majority = new MajorityClock(node.members(), node.clock()::wallMillis);
         historyExpiry = new HistoryExpiry(node.loop(), node.configuration().history(), majority::wallMillis);
     }
 
