@@ -392,8 +392,8 @@ final class RaftMember implements AutoCloseable {
     void transferLeadership(List<NodeId> others) throws IOException {
         transferring = true;
         try {
-            long deadline = System.nanoTime() + SETTLE_TIMEOUT.toNanos();
-            while (leads() && !isSettled() && System.nanoTime() - deadline < 0) {
+            long polls = SETTLE_TIMEOUT.dividedBy(POLL_INTERVAL);
+            while (leads() && !isSettled() && polls-- > 0) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
             transferToAny(others);
