@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** An application starts without its registry, and serves what it knows through an outage and a restart. */
 @Tag("spring")
@@ -72,7 +73,11 @@ class OutageIT {
     private static void assertHealthy(Consumer consumer) {
         HttpResponse<String> health = consumer.get("/actuator/health");
         assertThat(health.statusCode()).as(health.body()).isEqualTo(200);
-        assertThat(health.body()).contains("\"registry\":{").doesNotContain("\"registry\":{\"status\":\"UP\"");
+        assertThat(JsonMapper.shared()
+                        .readTree(health.body())
+                        .requiredAt("/components/registry/status")
+                        .asString())
+                .isNotEqualTo("UP");
     }
 
     private static void until(String what, Callable<Boolean> condition) {
