@@ -53,6 +53,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final LongSupplier nanos;
     private final RateLimitedLog failureLog;
     private final KeyWait keyWait = new KeyWait();
+    private final CatchUpWait catchUpWait;
 
     RequestAcceptor(
             Readiness readiness,
@@ -65,6 +66,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             GrpcCounters counters,
             LongSupplier nanos) {
         this.readiness = readiness;
+        this.catchUpWait = new CatchUpWait(readiness);
         this.manager = manager;
         this.unread = unread;
         this.authorizer = authorizer;
@@ -104,7 +106,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(unfit ? STARTING : serverCheck(connection));
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
-            return readiness.whenCurrent().thenCompose(current -> serve(connection, message, compression));
+            return catchUpWait.then(message, () -> serve(connection, message, compression));
         }
         RequestTable.Row<?> row = RequestTable.find(type);
         if (row == null) {

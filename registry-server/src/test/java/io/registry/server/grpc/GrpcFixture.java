@@ -37,6 +37,7 @@ final class GrpcFixture {
             "{\"clientVersion\":\"test\",\"labels\":{\"module\":\"naming\",\"AppName\":\"app\"},\"abilityTable\":{}}";
 
     final CoreFixture core = new CoreFixture();
+    final Readiness readiness = new Readiness(() -> null);
     final GrpcCounters counters = new GrpcCounters();
     final List<SocketAddress> closed = new ArrayList<>();
     final ConnectionManager manager;
@@ -77,7 +78,6 @@ final class GrpcFixture {
                 counters,
                 nanos,
                 new GrpcConfig.Transport(1, 1, 1, 1, 1, 1, false));
-        Readiness readiness = new Readiness(() -> null);
         readiness.enter(Readiness.Phase.UP);
         Authorizer authorizer = authorizer(core);
         requests = new RequestAcceptor(
@@ -154,6 +154,11 @@ final class GrpcFixture {
     }
 
     String request(Connection connection, String type, String body) {
+        return new String(begin(connection, type, body).sent.get(0).joinedBody(), StandardCharsets.UTF_8);
+    }
+
+    /** Sends a unary request, whose response may come later. */
+    FakeCall begin(Connection connection, String type, String body) {
         FakeCall call = new FakeCall(connection);
         inbound.newServerStreamTracer("request", new Metadata())
                 .filterContext(Context.ROOT)
@@ -162,7 +167,7 @@ final class GrpcFixture {
                     unary.say(type, body);
                     unary.listener().onHalfClose();
                 });
-        return new String(call.sent.get(0).joinedBody(), StandardCharsets.UTF_8);
+        return call;
     }
 
     /** Opens a stream on a transport. */
