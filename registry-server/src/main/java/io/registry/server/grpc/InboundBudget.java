@@ -75,14 +75,18 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         return new CallTracer(this);
     }
 
+    private String excess() {
+        return "unfinished messages of all connections: " + allBytes.get() + " bytes (expected: at most "
+                + limits.allBytesMax() + ")";
+    }
+
     private void makeRoom() {
         Connection most = evictions.next();
         if (most == null) {
             return;
         }
         counters.unfinished.increment();
-        String text = "unfinished messages of all connections: " + allBytes.get() + " bytes (expected: at most "
-                + limits.allBytesMax() + "), most of them of this one: " + most.unfinishedBytes();
+        String text = excess() + ", most of them of this one: " + most.unfinishedBytes();
         if (log.tryAcquire()) {
             LOG.warn("connection closed (logged at most every 30 s): remote={} {}", most.remote(), text);
         }
@@ -100,6 +104,7 @@ final class InboundBudget extends ServerStreamTracer.Factory {
         private boolean unary;
         private boolean completed;
         private long bytes;
+        private long plainBytes;
 
         private CallTracer(InboundBudget budget) {
             this.budget = budget;
@@ -127,16 +132,34 @@ final class InboundBudget extends ServerStreamTracer.Factory {
 
         @Override
         public void inboundWireSize(long size) {
+            count(size + CHUNK_OVERHEAD_BYTES);
+        }
+
+        /** A request may wait in {@link UnreadResponses} after it has been decompressed. */
+        @Override
+        public void inboundUncompressedSize(long size) {
+            plainBytes += size;
+            if (!unary || completed || plainBytes <= bytes) {
+                return;
+            }
+            count(plainBytes - bytes);
+            // Decompression takes memory faster than closing a connection frees it.
+            if (budget.bytes() > budget.limits.allBytesMax()) {
+                throw Status.RESOURCE_EXHAUSTED.withDescription(budget.excess()).asRuntimeException();
+            }
+        }
+
+        private void count(long more) {
             Connection of = connection;
             if (of == null || completed) {
                 return;
             }
-            Status refusal = budget.take(of, size + CHUNK_OVERHEAD_BYTES);
+            Status refusal = budget.take(of, more);
             if (refusal != null) {
                 // gRPC drops the partial message and closes the call, as it does for an oversized message.
                 throw refusal.asRuntimeException();
             }
-            bytes += size + CHUNK_OVERHEAD_BYTES;
+            bytes += more;
         }
 
         @Override

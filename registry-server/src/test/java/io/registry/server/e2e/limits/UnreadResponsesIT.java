@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
@@ -98,6 +100,46 @@ class UnreadResponsesIT {
             }
             disconnect();
             Await.until("the memory is free", SOON, () -> megabytes(server, "leaving") == 0);
+        }
+    }
+
+    @Test
+    void aWaitingRequestCountsWithItsDecompressedSize() {
+        try (TestServer server = TestServer.forkWithHeap(256, "--registry.limits.calls-per-connection=500");
+                ConfigClient bystander = ConfigClient.on(server, "G")) {
+            connect(server, 1, 64);
+            askAndReadNothing();
+            Await.until("the first client has a backlog", SOON, () -> megabytes(server, "leaving") > 1);
+            try (SdkConnection first = clients.remove(0)) {
+                connect(server, 10, 64);
+                askAndReadNothing();
+                Await.until(
+                        "requests wait",
+                        SOON,
+                        () -> megabytes(server, "leaving") >= 30 && megabytes(server, "unfinished") > 1);
+                CompletableFuture<Status> end = new CompletableFuture<>();
+                ClientCall.Listener<byte[]> listener = new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status);
+                    }
+                };
+
+                for (int i = 0; i < 80; i++) {
+                    first.call(
+                            SdkConnection.UNARY,
+                            CallOptions.DEFAULT.withCompression("gzip"),
+                            "HealthCheckRequest",
+                            "{}" + " ".repeat(4_000_000),
+                            listener);
+                }
+
+                assertThat(end).succeedsWithin(SOON).asString().contains("RESOURCE_EXHAUSTED", "unfinished messages");
+                assertThat(bystander.query("a").text("content")).isEqualTo(TEXT);
+                first.abandon();
+            }
+            disconnect();
+            Await.until("the memory is free", SOON, () -> megabytes(server, "unfinished") == 0);
         }
     }
 
