@@ -109,6 +109,7 @@ class TransportLimitsTest {
             Await.until("the call is refused", SOON, () -> client.ended(refused));
             assertThat(client.closed()).isFalse();
             assertThat(client.ended(accepted)).isFalse();
+            assertThat(server.log()).doesNotContain("HeaderListSizeException");
             ok("HealthCheckResponse", other.healthCheck());
         }
     }
