@@ -2,8 +2,12 @@ package io.registry.spring;
 
 import static io.registry.spring.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import jakarta.annotation.PreDestroy;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
@@ -91,6 +95,23 @@ class RefreshOutcomesIT extends WithImports {
         }
     }
 
+    static class Pool extends Scoped implements AutoCloseable {
+        private final StringReader connection = new StringReader("a");
+
+        Pool(int size) {
+            super(size);
+        }
+
+        public Reader getResource() {
+            return connection;
+        }
+
+        @Override
+        public void close() {
+            connection.close();
+        }
+    }
+
     @EnableConfigurationProperties(ServerProperties.class)
     static class Beans {
         private final Semaphore lock = new Semaphore(1);
@@ -117,6 +138,12 @@ class RefreshOutcomesIT extends WithImports {
         @RefreshScope
         Exclusive exclusive(@Value("${slots:0}") int slots) {
             return new Exclusive(slots, lock);
+        }
+
+        @Bean
+        @RefreshScope
+        Pool pool(@Value("${connections:0}") int connections) {
+            return new Pool(connections);
         }
 
         @Bean
@@ -218,6 +245,20 @@ class RefreshOutcomesIT extends WithImports {
         change(app, "word=b\nlogging.pattern.console=%m", "springBootLoggingSystem");
         change(app, "word=b\nserver.port=1", "server-" + ServerProperties.class.getName());
         change(app, "word=b");
+    }
+
+    @Test
+    void whatAReplacedPoolHasLentStaysUsable() throws IOException {
+        App app = startWith("connections=1");
+        Pool pool = app.context().getBean(Pool.class);
+        Reader lent = pool.getResource();
+
+        change(app, "connections=2");
+
+        assertThat(pool.size()).isEqualTo(2);
+        assertThat(lent.read()).isEqualTo('a');
+        app.context().close();
+        assertThatIOException().isThrownBy(lent::read);
     }
 
     @Test

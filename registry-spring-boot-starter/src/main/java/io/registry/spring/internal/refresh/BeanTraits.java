@@ -105,8 +105,9 @@ final class BeanTraits {
         return values.stream().filter(Objects::nonNull);
     }
 
+    /** By the usual names, since a server or consumer that stayed open beside its successor would do harm. */
     static boolean lendsConnections(Object bean) {
-        return hasMethod(bean, "getConnection");
+        return Stream.of("getConnection", "getResource", "borrowObject").anyMatch(name -> hasMethod(bean, name));
     }
 
     static boolean hasDestroyCallback(Object bean) {
