@@ -278,7 +278,9 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** Tells Ratis of a follower's later term. It steps down, unless the follower is still joining. */
     private IOException deposed(long term) {
-        var unused = onFollowerTerm(term);
+        // The inherited method takes the server's lock. A leader that steps down holds it while it waits for this
+        // thread, for up to 5 s.
+        var unused = getLeaderState().onFollowerTerm(getFollower(), term);
         return new IOException("the follower is in the later term " + term);
     }
 }
