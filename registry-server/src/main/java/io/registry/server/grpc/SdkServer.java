@@ -227,7 +227,7 @@ public final class SdkServer {
         return unfinished.bytes();
     }
 
-    /** Rejects new clients, waits up to the timeout for the others to disconnect, and closes the port. */
+    /** Rejects new clients, waits up to the timeout for the others to leave and again for their calls, and closes the port. */
     public void stop(Duration timeout) {
         Server running = server;
         if (running == null) {
@@ -242,6 +242,11 @@ public final class SdkServer {
             while (manager.count() > 0 && System.nanoTime() - deadline < 0) {
                 // Clients disconnect only after they have found another server, which may never happen.
                 TimeUnit.MILLISECONDS.sleep(20);
+            }
+            // A client that has moved may still wait for the answer to a write.
+            if (manager.count() == 0
+                    && !running.shutdown().awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.debug("gRPC port: closing the transports that are still open");
             }
             running.shutdownNow();
             if (!running.awaitTermination(5, TimeUnit.SECONDS)) {
