@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class NamingCommandsTest {
 
     private final Shell shell;
