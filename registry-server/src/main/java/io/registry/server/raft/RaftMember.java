@@ -44,6 +44,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -392,8 +393,8 @@ final class RaftMember implements AutoCloseable {
     void transferLeadership(List<NodeId> others) throws IOException {
         transferring = true;
         try {
-            long polls = SETTLE_TIMEOUT.dividedBy(POLL_INTERVAL);
-            while (leads() && !isSettled() && polls-- > 0) {
+            Timestamp begun = Timestamp.currentTime();
+            while (leads() && !isSettled() && begun.elapsedTimeMs() < SETTLE_TIMEOUT.toMillis()) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
             transferToAny(others);
