@@ -10,6 +10,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
+import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
 import io.registry.proto.envelope.Envelope;
@@ -19,7 +20,10 @@ import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.PayloadError;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +55,7 @@ public final class GrpcConnection {
     private final ManagedChannel channel;
     private final CallOptions options;
     private final ClientCounters counters;
+    private final Set<CompletableFuture<Envelope>> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable ClientCall<OutboundEnvelope, Envelope> stream;
     private Map<String, Boolean> abilities = Map.of();
     private String id = "";
@@ -153,6 +158,7 @@ public final class GrpcConnection {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // the set compares by identity
     private CompletableFuture<Envelope> startCall(OutboundEnvelope request, Duration max) {
         CompletableFuture<Envelope> result = new CompletableFuture<>();
         long startNanos = loop.nowNanos();
@@ -192,6 +198,8 @@ public final class GrpcConnection {
         call.request(1);
         call.sendMessage(request);
         call.halfClose();
+        inFlight.add(result);
+        Outcome.of(result, (answer, failure) -> inFlight.remove(result));
         return result;
     }
 
@@ -257,7 +265,10 @@ public final class GrpcConnection {
     void leave(Duration max) {
         if (!closed) {
             halfClose();
-            channel.shutdown();
+            // A shutdown would fail the calls that the transport has queued, but not yet written.
+            Outcome.of(
+                    CompletableFuture.allOf(inFlight.toArray(CompletableFuture<?>[]::new)),
+                    (all, failure) -> channel.shutdown());
             loop.after(max, channel::shutdownNow);
         }
     }
