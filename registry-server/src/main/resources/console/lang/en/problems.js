@@ -40,6 +40,9 @@ export default {
   'text.no-replication':
     '{subject} hears from too few members at {address}, so its lists of ephemeral instances are incomplete or outdated. Raft works: configuration, persistent instances and accounts can be changed.',
   'advice.no-replication': 'Open {address} to the other members, and give all the same registry.distro.transport.',
+  'text.handshake-refused': '{subject} reaches no leader, and it and {members} refuse each other: {cause}',
+  'advice.handshake-refused':
+    'Give all members the same registry.cluster.secret, and certificates that the others trust.',
   'text.loading': '{subject} is starting, and loading its state.',
   'advice.loading': 'Wait; if it lasts, read its log.',
   'text.forming': '{subject} is starting. To form the cluster it is waiting for {members}.',
@@ -107,8 +110,15 @@ export default {
   'advice.certificate-ends': 'Replace its files. They are read again by themselves.',
   'text.certificate-ended': 'The certificate of {subject} ended at {endsMillis}.',
   'advice.certificate-ended': 'Replace its files. They are read again by themselves.',
-  'text.certificate-unusable': '{subject} cannot use its new certificate, and keeps the old one until {endsMillis}.',
-  'advice.certificate-unusable': 'Its log shows what is wrong with the files.',
+  'text.certificate-unusable':
+    '{subject} cannot use its new certificate, and keeps the old one until {endsMillis}: {cause}',
+  'advice.certificate-unusable': 'Replace its files before it restarts: a start uses them as they are.',
+  'text.certificate-refused': '{subject} uses a certificate that callers may refuse: {cause}',
+  'advice.certificate-refused': 'Replace its files. They are read again by themselves.',
+  'text.authority-ends': 'The certificate of {subject} depends on that of {authority}, which ends at {endsMillis}.',
+  'advice.authority-ends': 'Renew or change that authority, and replace the files that hold its certificate.',
+  'text.authority-ended': 'The certificate of {subject} depends on that of {authority}, which ended at {endsMillis}.',
+  'advice.authority-ended': 'Renew or change that authority, and replace the files that hold its certificate.',
   'text.backup-late': 'The scheduled backups of {subject} are not up to date: {cause}.',
   'advice.backup-late': 'Look at registry.backup.directory and its disk. The member retries every minute.',
   'text.backups-held': '{count} scheduled backups hold data that {subject} has lost, so they are not deleted.',

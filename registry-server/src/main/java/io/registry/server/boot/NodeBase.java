@@ -22,14 +22,14 @@ record NodeBase(
     static NodeBase create(RegistryProperties properties, NodeIdentity identity, Meters meters) throws IOException {
         SystemClock clock = new SystemClock();
         NodeInfo info = properties.nodeInfo(clock.wallMillis());
-        TlsCertificates tls = new TlsCertificates(properties.tls());
+        TlsCertificates tls = new TlsCertificates(properties.tls(), properties.cluster(), clock::wallMillis);
         tls.load();
-        tls.bind(meters, clock);
+        tls.bind(meters);
         meters.gauge("registry.build", () -> 1, "version", AboutCommand.version());
         return new NodeBase(properties, identity, info, clock, new NodeThreads(), tls, meters);
     }
 
     void addProblems(ProblemWatch problems) {
-        problems.add(found -> tls.problems(info.address(), clock.wallMillis(), found));
+        problems.add(found -> tls.problems(info.address(), found));
     }
 }

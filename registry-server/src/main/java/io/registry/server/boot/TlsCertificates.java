@@ -1,13 +1,14 @@
 package io.registry.server.boot;
 
-import io.registry.distro.port.DistroClock;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.MemberTls;
 import io.registry.server.net.PortTls;
 import io.registry.server.net.SocketTls;
+import io.registry.server.settings.ClusterSettings;
 import io.registry.server.settings.StartupException;
 import io.registry.server.settings.TlsSettings;
 import java.io.IOException;
@@ -15,9 +16,11 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +28,9 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /**
- * Supplies the ports with the certificate and reloads it when its files change. If the new files are invalid, the ports
- * keep the old certificate.
+ * Supplies the ports with the certificate and reloads it when its files change. If the new files are invalid or fail
+ * the {@link CertificateTrial}, the ports keep the old certificate. At the start there is no other, so one that would be
+ * refused is used and reported.
  *
  * <p><b>Threading</b>: {@link #load} once at the start; reloads run on the disk thread.
  */
@@ -42,6 +46,8 @@ final class TlsCertificates {
 
     private final TlsSettings settings;
     private final TlsFiles files;
+    private final CertificateTrial trial;
+    private final LongSupplier wallMillis;
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
     private final @Nullable PortTls grpc;
     private final @Nullable MemberTls cluster;
@@ -51,10 +57,19 @@ final class TlsCertificates {
     /** The logged reason why the files are invalid; empty if they are valid. */
     private volatile String problem = "";
 
-    private volatile long expiresAtMillis;
+    /** Why the certificate in use would be refused: empty if it would not, and null until it has been tried. */
+    private volatile @Nullable String objection;
 
-    TlsCertificates(TlsSettings settings) {
+    private volatile @Nullable InUse inUse;
+
+    private record InUse(TlsFiles.Loaded files, X509Certificate firstToExpire) {}
+
+    TlsCertificates(TlsSettings settings, ClusterSettings members, LongSupplier wallMillis) {
         this.settings = settings;
+        this.wallMillis = wallMillis;
+        this.trial = new CertificateTrial(
+                HostPort.of(members.advertise()).bareHost(),
+                !members.alone() && settings.cluster() != TlsSettings.Cluster.OFF);
         this.files = new TlsFiles(settings);
         this.grpc = settings.grpc() == TlsSettings.Port.OFF
                 ? null
@@ -110,11 +125,33 @@ final class TlsCertificates {
                 LOG.warn("TLS: cannot load the certificate files, keeping the current certificate: cause={}", now);
             }
         }
+        tryCurrent();
+    }
+
+    /** Not at the start, which it would delay. An objection is checked again, since a certificate can become valid. */
+    private void tryCurrent() {
+        if ("".equals(objection)) {
+            return;
+        }
+        String found = trial.objection(current(), now());
+        if (!found.isEmpty() && !found.equals(objection)) {
+            LOG.warn("TLS: callers may refuse the certificate in use: cause={}", found);
+        }
+        objection = found;
+    }
+
+    private TlsFiles.Loaded current() {
+        return Objects.requireNonNull(inUse).files();
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(wallMillis.getAsLong());
     }
 
     private void replace(TlsFiles.Loaded next) throws IOException {
         boolean replaced = false;
         try {
+            trial.checkReplacement(current(), next, now());
             use(next);
             bundles.updateBundle(BUNDLE, next.bundle());
             replaced = true;
@@ -133,14 +170,15 @@ final class TlsCertificates {
         if (cluster != null) {
             cluster.use(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
         }
-        X509Certificate own = next.chain().get(0);
-        expiresAtMillis = own.getNotAfter().toInstant().toEpochMilli();
+        X509Certificate own = next.own();
+        inUse = new InUse(next, next.firstToExpire());
+        objection = null;
         loaded.increment();
         LOG.info(
                 "TLS: certificate in use: subject={} serial={} until={}",
                 own.getSubjectX500Principal(),
                 own.getSerialNumber().toString(16),
-                Instant.ofEpochMilli(expiresAtMillis));
+                own.getNotAfter().toInstant());
     }
 
     DefaultSslBundleRegistry bundles() {
@@ -164,9 +202,10 @@ final class TlsCertificates {
         return cluster == null ? null : cluster.raft();
     }
 
-    /** Epoch milliseconds; 0 without a certificate. */
+    /** The earliest expiry in the chain, in epoch milliseconds; 0 without a certificate. */
     long expiresAtMillis() {
-        return expiresAtMillis;
+        InUse used = inUse;
+        return used == null ? 0 : used.firstToExpire().getNotAfter().toInstant().toEpochMilli();
     }
 
     /** Whether the last reload failed. */
@@ -174,29 +213,47 @@ final class TlsCertificates {
         return !problem.isEmpty();
     }
 
-    void problems(String address, long nowMillis, Consumer<Problem> found) {
-        long endsMillis = expiresAtMillis;
-        if (endsMillis == 0) {
+    /** Reports at most one problem, because a member has one of each kind. */
+    void problems(String address, Consumer<Problem> found) {
+        InUse used = inUse;
+        if (used == null) {
             return;
         }
-        Map<String, Long> end = Map.of("endsMillis", endsMillis);
-        if (endsMillis <= nowMillis) {
-            found.accept(Reason.CERTIFICATE_ENDED.critical(address, end));
-        } else if (endsMillis - nowMillis < EXPIRY_WARNING.toMillis()) {
-            found.accept(Reason.CERTIFICATE_ENDS.warning(address, end));
-        } else if (isFailing()) {
-            found.accept(Reason.CERTIFICATE_UNUSABLE.warning(address, end));
+        long endsMillis = expiresAtMillis();
+        long leftMillis = endsMillis - wallMillis.getAsLong();
+        boolean isOwn = used.firstToExpire().equals(used.files().own());
+        Map<String, ?> end = isOwn
+                ? Map.of("endsMillis", endsMillis)
+                : Map.of(
+                        "endsMillis",
+                        endsMillis,
+                        "authority",
+                        used.firstToExpire().getSubjectX500Principal());
+        String unusable = problem;
+        String refused = Objects.requireNonNullElse(objection, "");
+        if (!unusable.isEmpty()) {
+            Map<String, ?> values = Map.of("endsMillis", endsMillis, "cause", unusable);
+            found.accept(
+                    leftMillis <= 0
+                            ? Reason.CERTIFICATE_UNUSABLE.critical(address, values)
+                            : Reason.CERTIFICATE_UNUSABLE.warning(address, values));
+        } else if (leftMillis <= 0) {
+            found.accept((isOwn ? Reason.CERTIFICATE_ENDED : Reason.AUTHORITY_ENDED).critical(address, end));
+        } else if (!refused.isEmpty()) {
+            found.accept(Reason.CERTIFICATE_REFUSED.critical(address, Map.of("cause", refused)));
+        } else if (leftMillis < EXPIRY_WARNING.toMillis()) {
+            found.accept((isOwn ? Reason.CERTIFICATE_ENDS : Reason.AUTHORITY_ENDS).warning(address, end));
         }
     }
 
-    void bind(Meters meters, DistroClock clock) {
+    void bind(Meters meters) {
         if (!settings.isOn()) {
             return;
         }
         meters.counter("registry.tls.loads", loaded::sum);
         meters.counter("registry.tls.failures", failed::sum);
         meters.gauge("registry.tls.failing", () -> isFailing() ? 1 : 0);
-        meters.millis("registry.tls.expires", () -> expiresAtMillis() - clock.wallMillis());
+        meters.millis("registry.tls.expires", () -> expiresAtMillis() - wallMillis.getAsLong());
         PortTls sdk = grpc();
         if (sdk != null) {
             meters.counters("registry.tls.grpc.connections", "kind", sdk.connections());

@@ -13,8 +13,11 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
@@ -28,7 +31,38 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
  */
 final class TlsFiles {
 
-    record Loaded(List<X509Certificate> chain, SslBundle bundle) {}
+    /**
+     * The content of the files.
+     *
+     * @param trusted empty without {@code registry.tls.trust-certificate}
+     */
+    record Loaded(List<X509Certificate> chain, List<X509Certificate> trusted, SslBundle bundle) {
+
+        X509Certificate own() {
+            return chain.get(0);
+        }
+
+        /** Returns the certificate that expires first, of the chain and the trusted authority that it leads to. */
+        X509Certificate firstToExpire() {
+            X509Certificate last = chain.get(chain.size() - 1);
+            Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
+            // While an authority is renewed, its old and its new certificate are both trusted.
+            Optional<X509Certificate> authority =
+                    trusted.stream().filter(each -> hasSigned(each, last)).max(byExpiry);
+            return Stream.concat(chain.stream(), authority.stream())
+                    .min(byExpiry)
+                    .orElseThrow();
+        }
+
+        private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+            try {
+                certificate.verify(authority.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException byAnother) {
+                return false;
+            }
+        }
+    }
 
     private static final int RSA_BITS_MIN = 2048;
 
@@ -63,14 +97,13 @@ final class TlsFiles {
         List<X509Certificate> chain = certificates(TlsSettings.CERTIFICATE, certificate, contents.get(0));
         PrivateKey privateKey = privateKey(key, contents.get(1));
         checkPair(chain.get(0).getPublicKey(), privateKey);
-        PemSslStore trust = null;
-        if (settings.trustCertificate() != null) {
-            trust = PemSslStore.of(
-                    certificates(TlsSettings.TRUST_CERTIFICATE, settings.trustCertificate(), contents.get(2)), null);
-        }
+        List<X509Certificate> trusted = settings.trustCertificate() == null
+                ? List.of()
+                : certificates(TlsSettings.TRUST_CERTIFICATE, settings.trustCertificate(), contents.get(2));
+        PemSslStore trust = trusted.isEmpty() ? null : PemSslStore.of(trusted, null);
         SslBundle bundle = SslBundle.of(new PemSslStoreBundle(PemSslStore.of(chain, privateKey), trust));
         usable = true;
-        return new Loaded(chain, bundle);
+        return new Loaded(chain, trusted, bundle);
     }
 
     /** Whether the content that was read last is valid. */

@@ -1,11 +1,14 @@
 package io.registry.server.testkit;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,19 @@ public final class AnyCertificate extends X509ExtendedTrustManager {
             return context;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the subject of the certificate that a port shows. */
+    public static String shownAt(int port) {
+        try (SSLSocket socket =
+                (SSLSocket) context().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(5_000);
+            socket.startHandshake();
+            X509Certificate first = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+            return first.getSubjectX500Principal().getName();
+        } catch (IOException e) {
+            return e.toString();
         }
     }
 

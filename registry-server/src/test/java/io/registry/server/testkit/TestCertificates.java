@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -26,8 +27,12 @@ public final class TestCertificates {
 
     private final Path directory;
 
-    private TestCertificates(Path directory) {
+    /** The alias of the authority that signs. */
+    private final String signer;
+
+    private TestCertificates(Path directory, String signer) {
         this.directory = directory;
+        this.signer = signer;
     }
 
     /**
@@ -38,12 +43,27 @@ public final class TestCertificates {
      */
     public record Pair(Path certificate, Path key) {
 
+        /** Replaces the files of another pair, as a renewal does: each at once, but one after the other. */
+        public void copyTo(Pair other) {
+            replace(other.certificate, certificate);
+            replace(other.key, key);
+        }
+
+        private static void replace(Path file, Path source) {
+            try {
+                Path next = Files.copy(source, file.resolveSibling(file.getFileName() + ".next"));
+                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
         /**
          * Returns what speaks with it.
          *
          * @param authority the file with the only authority that is trusted; null where it is the JDK's
          */
-        SslManagerBundle managers(@Nullable Path authority) {
+        public SslManagerBundle managers(@Nullable Path authority) {
             try {
                 PemSslStoreDetails keys = PemSslStoreDetails.forCertificate(Files.readString(certificate))
                         .withPrivateKey(Files.readString(key));
@@ -58,7 +78,7 @@ public final class TestCertificates {
 
     /** Makes an authority whose files are in a directory, which has to be there. */
     public static TestCertificates in(Path directory) {
-        TestCertificates made = new TestCertificates(directory);
+        TestCertificates made = new TestCertificates(directory, AUTHORITY);
         made.generate(AUTHORITY, ELLIPTIC, "-dname", "CN=Test", "-ext", "bc:c");
         made.write(AUTHORITY);
         return made;
@@ -86,16 +106,29 @@ public final class TestCertificates {
      * @param algorithm the kind, as keytool has it after {@code -keyalg}, and the options that go with it
      */
     public Pair issue(String name, String... algorithm) {
-        return sign(name, algorithm, "ip:127.0.0.1,dns:localhost");
+        return sign(name, algorithm, "-ext", "san=ip:127.0.0.1,dns:localhost");
     }
 
     /** Makes a certificate for a host name, which may begin with a wildcard. */
     public Pair issueFor(String host) {
-        return sign("host", ELLIPTIC, "dns:" + host);
+        return sign("host", ELLIPTIC, "-ext", "san=dns:" + host);
     }
 
-    private Pair sign(String name, String[] algorithm, String alternativeNames) {
-        generate(name, algorithm, "-signer", AUTHORITY, "-dname", "CN=" + name, "-ext", "san=" + alternativeNames);
+    /** Makes a certificate with further options of keytool, which must give its names. */
+    public Pair issueWith(String name, String... options) {
+        return sign(name, ELLIPTIC, options);
+    }
+
+    /** Makes an authority below this one. */
+    public TestCertificates intermediate(String name) {
+        issueWith(name, "-ext", "bc:c");
+        return new TestCertificates(directory, name);
+    }
+
+    private Pair sign(String name, String[] algorithm, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("-signer", signer, "-dname", "CN=" + name));
+        arguments.addAll(List.of(options));
+        generate(name, algorithm, arguments.toArray(String[]::new));
         return write(name);
     }
 
@@ -136,7 +169,10 @@ public final class TestCertificates {
         }
         command.addAll(List.of("-genkeypair", "-alias", name, "-keystore", store().toString()));
         command.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD));
-        command.addAll(List.of("-validity", "2", "-keyalg"));
+        if (!List.of(arguments).contains("-validity")) {
+            command.addAll(List.of("-validity", "2"));
+        }
+        command.add("-keyalg");
         command.addAll(List.of(algorithm));
         command.addAll(List.of(arguments));
         Path output = directory.resolve("keytool.out");

@@ -28,6 +28,10 @@ public enum Reason {
             "{subject} hears from too few members at {address}, so its lists of ephemeral instances are incomplete or outdated."
                     + " Raft works: configuration, persistent instances and accounts can be changed.",
             "Open {address} to the other members, and give all the same registry.distro.transport."),
+    HANDSHAKE_REFUSED(
+            Kind.NO_MAJORITY,
+            "{subject} reaches no leader, and it and {members} refuse each other: {cause}",
+            "Give all members the same registry.cluster.secret, and certificates that the others trust."),
     LOADING(Kind.NOT_SERVING, "{subject} is starting, and loading its state.", "Wait; if it lasts, read its log."),
     FORMING(
             Kind.NOT_SERVING,
@@ -143,8 +147,20 @@ public enum Reason {
             "Replace its files. They are read again by themselves."),
     CERTIFICATE_UNUSABLE(
             Kind.CERTIFICATE,
-            "{subject} cannot use its new certificate, and keeps the old one until {endsMillis}.",
-            "Its log shows what is wrong with the files."),
+            "{subject} cannot use its new certificate, and keeps the old one until {endsMillis}: {cause}",
+            "Replace its files before it restarts: a start uses them as they are."),
+    CERTIFICATE_REFUSED(
+            Kind.CERTIFICATE,
+            "{subject} uses a certificate that callers may refuse: {cause}",
+            "Replace its files. They are read again by themselves."),
+    AUTHORITY_ENDS(
+            Kind.CERTIFICATE,
+            "The certificate of {subject} depends on that of {authority}, which ends at {endsMillis}.",
+            "Renew or change that authority, and replace the files that hold its certificate."),
+    AUTHORITY_ENDED(
+            Kind.CERTIFICATE,
+            "The certificate of {subject} depends on that of {authority}, which ended at {endsMillis}.",
+            "Renew or change that authority, and replace the files that hold its certificate."),
     BACKUP_LATE(
             Kind.BACKUP,
             "The scheduled backups of {subject} are not up to date: {cause}.",

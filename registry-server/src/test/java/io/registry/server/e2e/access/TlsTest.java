@@ -23,9 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
-import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +47,7 @@ class TlsTest {
     private static TestServer server;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() {
         certificates = TestCertificates.in(directory);
         certificate = directory.resolve("in-use.pem");
         key = directory.resolve("in-use.key");
@@ -122,15 +120,21 @@ class TlsTest {
             Files.copy(next.certificate(), certificate, StandardCopyOption.REPLACE_EXISTING);
             Await.until(
                     "the half is seen", SOON, () -> server.log().contains("not the key of registry.tls.certificate"));
-            assertThat(shown(grpc)).isNotEqualTo("CN=second");
+            assertThat(AnyCertificate.shownAt(grpc)).isNotEqualTo("CN=second");
             Files.copy(next.key(), key, StandardCopyOption.REPLACE_EXISTING);
-            Await.until("gRPC has the new one", SOON, () -> shown(grpc).equals("CN=second"));
-            Await.until("HTTP has the new one", SOON, () -> shown(server.port()).equals("CN=second"));
+            Await.until(
+                    "gRPC has the new one",
+                    SOON,
+                    () -> AnyCertificate.shownAt(grpc).equals("CN=second"));
+            Await.until(
+                    "HTTP has the new one",
+                    SOON,
+                    () -> AnyCertificate.shownAt(server.port()).equals("CN=second"));
 
             Files.writeString(certificate, "nothing that can be used");
             Await.until("that is seen", SOON, () -> server.log().contains("expected: certificates as PEM"));
-            assertThat(shown(grpc)).isEqualTo("CN=second");
-            assertThat(shown(server.port())).isEqualTo("CN=second");
+            assertThat(AnyCertificate.shownAt(grpc)).isEqualTo("CN=second");
+            assertThat(AnyCertificate.shownAt(server.port())).isEqualTo("CN=second");
             assertThat(failing()).isEqualTo("registry_tls_failing 1.0");
             assertThat(before.getAllInstances("stays")).hasSize(1);
             use(next);
@@ -208,22 +212,8 @@ class TlsTest {
         return RegistryClient.builder().serverAddr(server.address());
     }
 
-    private static void use(TestCertificates.Pair pair) throws IOException {
-        Files.copy(pair.certificate(), certificate, StandardCopyOption.REPLACE_EXISTING);
-        Files.copy(pair.key(), key, StandardCopyOption.REPLACE_EXISTING);
-    }
-
-    /** Returns the subject of the certificate that a port shows. */
-    private static String shown(int port) {
-        try (SSLSocket socket = (SSLSocket)
-                AnyCertificate.context().getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(5_000);
-            socket.startHandshake();
-            X509Certificate first = (X509Certificate) socket.getSession().getPeerCertificates()[0];
-            return first.getSubjectX500Principal().getName();
-        } catch (IOException e) {
-            return e.toString();
-        }
+    private static void use(TestCertificates.Pair pair) {
+        pair.copyTo(new TestCertificates.Pair(certificate, key));
     }
 
     /** Returns what a port sends to a caller that begins with HTTP/2 and no TLS, until it closes. */
