@@ -142,6 +142,8 @@ spec:
               value: $(POD_NAME).registry-peers.$(POD_NAMESPACE).svc.cluster.local:8848
             - name: REGISTRY_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: "registry", key: cluster-secret}}
+            - name: REGISTRY_CLUSTER_SECOND_SECRET
+              valueFrom: {secretKeyRef: {name: "registry", key: cluster-second-secret, optional: true}}
             - name: REGISTRY_ACCESS_MODE
               value: required
             - name: REGISTRY_ACCESS_ADMIN_PASSWORD

@@ -81,6 +81,8 @@ spec:
               value: $(POD_NAME).{{ $domain }}:8848
             - name: REGISTRY_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: cluster-secret}}
+            - name: REGISTRY_CLUSTER_SECOND_SECRET
+              valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: cluster-second-secret, optional: true}}
             {{- end }}
             {{- if not (hasKey .Values.settings "registry.access.clients") }}
             - name: REGISTRY_ACCESS_MODE

@@ -30,6 +30,7 @@ import io.registry.server.core.service.OverrideWatch;
 import io.registry.server.diagnostics.ClockProblems;
 import io.registry.server.diagnostics.ForeignNodeProblems;
 import io.registry.server.diagnostics.GrayProblems;
+import io.registry.server.diagnostics.HandshakeProblems;
 import io.registry.server.diagnostics.ListProblems;
 import io.registry.server.diagnostics.LossProblems;
 import io.registry.server.diagnostics.MemberProblems;
@@ -328,6 +329,8 @@ final class ReplicatedState {
         problems.add(new ListProblems(core.pushes(), core.clients()));
         problems.add(new NodeProblems(address, local.readiness(), local.switches()));
         problems.add(new StorageProblems(address, local.readiness()));
+        // Before those of the members: it is of the same kind as the missing majority, and gives its cause.
+        problems.add(new HandshakeProblems(address, raft::refusals));
         problems.add(new MemberProblems(
                 core.distro()::status,
                 raft.membership(),

@@ -53,6 +53,9 @@ final class StartProgress {
 
     /** One sentence for callers who are not logged in: it names no member, file or connection error. */
     String outline() {
+        if (!raft.refusals().isEmpty()) {
+            return "It and other members refuse each other's secret or certificate; its log names them.";
+        }
         if (cluster.alone() || membership.includesSelf()) {
             return "It is loading its state.";
         }

@@ -4,16 +4,39 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 
-/** The cluster's name and shared secret. The secret is never sent. */
-public record PeerSecret(String cluster, String secret) {
+/**
+ * The cluster's name and shared secret. The secret is never sent.
+ *
+ * @param second another secret that callers may prove, while the cluster changes its own; empty if there is none
+ */
+public record PeerSecret(String cluster, String secret, String second) {
 
     public static final int NONCE_BYTES = 16;
 
     public static final int PROOF_BYTES = 32;
 
     private static final SecureRandom NONCES = new SecureRandom();
+
+    public PeerSecret(String cluster, String secret) {
+        this(cluster, secret, "");
+    }
+
+    /**
+     * Returns the secret that a caller has proved, with which the connection goes on; empty if it is neither of the two.
+     *
+     * @param expected computes the caller's proof from a secret
+     */
+    public Optional<PeerSecret> provedBy(byte[] proof, Function<PeerSecret, byte[]> expected) {
+        return (second.isEmpty() ? Stream.of(secret) : Stream.of(secret, second))
+                .map(each -> new PeerSecret(cluster, each))
+                .filter(each -> same(proof, expected.apply(each)))
+                .findFirst();
+    }
 
     /** Returns a random nonce, which makes a connection's proofs unique. */
     public static byte[] nonce() {

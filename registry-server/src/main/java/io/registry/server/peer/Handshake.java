@@ -26,6 +26,10 @@ final class Handshake {
     private final PeerConfig config;
     private final String clusterId;
     private final byte[] nonce;
+
+    /** For the callee, from the caller's proof on, the secret that the caller has proved. */
+    private PeerSecret secret;
+
     private byte[] transcript = new byte[0];
     private byte[] otherNonce = new byte[0];
     private @Nullable NodeId peer;
@@ -42,6 +46,7 @@ final class Handshake {
         this.config = config;
         this.clusterId = clusterId;
         this.nonce = nonce;
+        this.secret = config.secret();
     }
 
     byte[] hello() {
@@ -104,7 +109,10 @@ final class Handshake {
 
     /** Callee: verifies the caller's proof. Only then may it send {@link #proveCalled}. */
     Session accept(byte[] proof) throws RefusedException {
-        check(proof, proof(CALLER, otherNonce, nonce));
+        secret = secret.provedBy(
+                        read("Proof", proof, StreamCodecs::proof),
+                        each -> each.proof(CALLER, otherNonce, nonce, transcript))
+                .orElseThrow(Handshake::wrongProof);
         return session(CALLED, CALLER, otherNonce, nonce);
     }
 
@@ -114,7 +122,9 @@ final class Handshake {
 
     /** Caller: verifies the callee's proof. */
     Session confirm(byte[] proof) throws RefusedException {
-        check(proof, proof(CALLED, nonce, otherNonce));
+        if (!PeerSecret.same(read("Proof", proof, StreamCodecs::proof), proof(CALLED, nonce, otherNonce))) {
+            throw wrongProof();
+        }
         return session(CALLER, CALLED, nonce, otherNonce);
     }
 
@@ -133,14 +143,12 @@ final class Handshake {
     }
 
     private byte[] proof(String side, byte[] callerNonce, byte[] calledNonce) {
-        return config.secret().proof(side, callerNonce, calledNonce, transcript);
+        return secret.proof(side, callerNonce, calledNonce, transcript);
     }
 
-    private static void check(byte[] message, byte[] expected) throws RefusedException {
-        if (!PeerSecret.same(read("Proof", message, StreamCodecs::proof), expected)) {
-            throw new RefusedException("proof: not of the secret of this cluster (expected: the same"
-                    + " registry.cluster.secret on every member)");
-        }
+    private static RefusedException wrongProof() {
+        return new RefusedException("proof: not of the secret of this cluster (expected: the same"
+                + " registry.cluster.secret on every member)");
     }
 
     /** Where an id is missing, the node ids decide: only those of members are called and admitted. */

@@ -15,6 +15,7 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Staleness;
+import io.registry.server.net.RateLimitedLog;
 import io.registry.server.raft.disk.DiskBudget;
 import io.registry.server.raft.disk.DiskSpaceCheck;
 import io.registry.server.raft.disk.LogSizes;
@@ -26,7 +27,9 @@ import io.registry.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +87,7 @@ public final class RaftLog implements PersistentLog {
     private final GroupMembership membership;
     private final @Nullable GroupParts group;
     private final ClusterLevel levels;
+    private final RateLimitedLog refusalLog;
     private final @Nullable ScaleDown scaleDown;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
 
@@ -142,6 +146,7 @@ public final class RaftLog implements PersistentLog {
         this.disk = new DiskBudget(config.directory(), config.diskReserve(), store::bytes);
         this.admission = new DiskSpaceCheck(disk, store);
         this.createdNanos = nanos.getAsLong();
+        this.refusalLog = new RateLimitedLog(nanos);
         this.leaderlessSinceNanos = createdNanos;
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
@@ -336,7 +341,12 @@ public final class RaftLog implements PersistentLog {
             return current == null || !disk.fits(LogSizes.CHUNK_BYTES_MAX);
         }
         long now = nanos.getAsLong();
-        if (!membership.includesSelf() || group.catchUp().seesLeader()) {
+        // A member that is refused would serve apart from the others, and let a rollout go on.
+        Map<String, String> refusals = refusals();
+        if (!refusals.isEmpty() && refusalLog.tryAcquire()) {
+            LOG.warn("not ready, because this member and others refuse each other: causes={}", refusals);
+        }
+        if (!membership.includesSelf() || group.catchUp().seesLeader() || !refusals.isEmpty()) {
             leaderlessSinceNanos = now;
         }
         return superseded && membership.includesSelf() || now - leaderlessSinceNanos >= LEADERLESS_MAX.toNanos();
@@ -620,6 +630,24 @@ public final class RaftLog implements PersistentLog {
     /** Returns the HTTP addresses of the nodes of other clusters that this one has recently met. */
     public List<String> foreignNodes() {
         return group == null ? List.of() : group.group().foreignNodes.addresses();
+    }
+
+    /**
+     * Returns the members with which no handshake succeeds, for a secret or a certificate: the causes by HTTP address.
+     * Empty while there is a leader, because only a member without one calls all others. Anybody at a member's address can
+     * refuse, so this must not end the service of a member.
+     */
+    public Map<String, String> refusals() {
+        Map<String, String> causes = new TreeMap<>();
+        if (group != null && !group.catchUp().seesLeader()) {
+            for (ClusterMember member : membership.others()) {
+                String cause = group.group().clients.to(member.raft()).refusal();
+                if (cause != null) {
+                    causes.put(member.http(), cause);
+                }
+            }
+        }
+        return causes;
     }
 
     public ClusterChanges changes() {

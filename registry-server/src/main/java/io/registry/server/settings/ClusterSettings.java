@@ -29,10 +29,16 @@ import org.jspecify.annotations.Nullable;
  * @param lookup null for a standalone node
  * @param advertise the HTTP address at which other members reach this node, {@code host:port}
  * @param secret empty for a standalone node
+ * @param secondSecret see {@link PeerSecret#second}
  * @param statefulSet see {@link GroupConfig}
  */
 public record ClusterSettings(
-        String name, @Nullable MemberLookup lookup, String advertise, String secret, boolean statefulSet) {
+        String name,
+        @Nullable MemberLookup lookup,
+        String advertise,
+        String secret,
+        String secondSecret,
+        boolean statefulSet) {
 
     static final int SECRET_LENGTH_MIN = 16;
     private static final int MEMBERS_MAX = 9;
@@ -42,6 +48,7 @@ public record ClusterSettings(
     static final String EXPECT = "registry.cluster.expect";
     static final String ADVERTISE = "registry.cluster.advertise";
     static final String SECRET = "registry.cluster.secret";
+    private static final String SECOND_SECRET = "registry.cluster.second-secret";
     private static final String STATEFUL_SET = "registry.cluster.stateful-set";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
@@ -53,6 +60,7 @@ public record ClusterSettings(
         boolean statefulSet = settings.bool(STATEFUL_SET, false);
         String advertise = TypedText.plain(settings.text(ADVERTISE, ""));
         String secret = settings.shared(SECRET, "");
+        String secondSecret = settings.shared(SECOND_SECRET, "");
         if (name.isBlank()) {
             throw settings.refusal("registry.cluster.name", name, "a name");
         }
@@ -73,7 +81,7 @@ public record ClusterSettings(
         } else if (!file.isEmpty() || Files.exists(standard)) {
             lookup = filed(settings, file.isEmpty() ? standard.toString() : file, own, port);
         } else {
-            return new ClusterSettings(name, null, own, secret, false);
+            return new ClusterSettings(name, null, own, secret, secondSecret, false);
         }
         if (secret.length() < SECRET_LENGTH_MIN) {
             throw settings.refusal(
@@ -81,7 +89,10 @@ public record ClusterSettings(
                     secret.isEmpty() ? "not set" : "***",
                     "at least " + SECRET_LENGTH_MIN + " characters, the same on every member");
         }
-        return new ClusterSettings(name, lookup, own, secret, statefulSet);
+        if (!secondSecret.isEmpty() && secondSecret.length() < SECRET_LENGTH_MIN) {
+            throw settings.refusal(SECOND_SECRET, "***", "at least " + SECRET_LENGTH_MIN + " characters");
+        }
+        return new ClusterSettings(name, lookup, own, secret, secondSecret, statefulSet);
     }
 
     private static void oneOf(Settings settings, String members, String file, String dns) {
@@ -171,6 +182,10 @@ public record ClusterSettings(
         return lookup == null;
     }
 
+    PeerSecret peerSecret() {
+        return new PeerSecret(name, secret, secondSecret);
+    }
+
     /** The Raft group; null for a standalone node. */
     @Nullable
     GroupConfig group(InetAddress address, int raftPort, @Nullable SocketTls tls) {
@@ -179,12 +194,7 @@ public record ClusterSettings(
         }
         int port = HostPort.of(advertise).port();
         return new GroupConfig(
-                lookup,
-                raftPort - port,
-                new InetSocketAddress(address, raftPort),
-                new PeerSecret(name, secret),
-                tls,
-                statefulSet);
+                lookup, raftPort - port, new InetSocketAddress(address, raftPort), peerSecret(), tls, statefulSet);
     }
 
     /** Returns this node, as others see it. */

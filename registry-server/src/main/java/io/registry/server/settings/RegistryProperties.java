@@ -17,7 +17,6 @@ import io.registry.server.health.CheckResolver;
 import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.servlet.ExtraPort;
 import io.registry.server.mirror.sync.MirrorConfig;
-import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.peer.PeerConfig;
 import io.registry.server.raft.RaftConfig;
@@ -273,7 +272,7 @@ public record RegistryProperties(
         return new PeerConfig(
                 node.id(),
                 node.incarnation(),
-                new PeerSecret(cluster.name(), cluster.secret()),
+                cluster.peerSecret(),
                 new InetSocketAddress(address, grpc.clusterPort()),
                 PeerConfig.Versions.CURRENT,
                 PeerConfig.Limits.DEFAULTS);

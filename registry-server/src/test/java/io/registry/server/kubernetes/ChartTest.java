@@ -124,6 +124,7 @@ class ChartTest {
                         "{name=REGISTRY_EUREKA_PORT, value=8761}",
                         "{name=REGISTRY_TLS_CLUSTER, value=required}",
                         "{name=mine, key=cluster-secret}",
+                        "{name=mine, key=cluster-second-secret, optional=true}",
                         "{name=TZ, value=UTC}");
         assertThat(at(container, "ports").toString()).contains("8600, protocol=UDP", "8600, protocol=TCP", "8761");
         assertThat(at(container, "readinessProbe", "httpGet", "scheme")).isEqualTo("HTTPS");

@@ -48,6 +48,25 @@ abstract class PeerChannelContract {
         assertRefused(with(fixture.config("two", 1), new PeerSecret("registry", "another secret of a cluster")));
     }
 
+    /** Halfway through the rolling restart that swaps the two secrets. */
+    @Test
+    void peersThatAcceptEachOthersSecretTalk() {
+        String old = PeerFixture.SECRET.secret();
+        String next = "the next secret of a cluster";
+        TestNode one = fixture.start(with(fixture.config("one", 1), new PeerSecret("registry", old, next)));
+        TestNode two = fixture.start(with(fixture.config("two", 1), new PeerSecret("registry", next, old)));
+
+        awaitHearing(one, two);
+        awaitHearing(two, one);
+    }
+
+    @Test
+    void peerWithNeitherSecretIsRejected() {
+        assertRefused(with(
+                fixture.config("two", 1),
+                new PeerSecret("registry", "another secret of a cluster", "a third secret of a cluster")));
+    }
+
     @Test
     void peerOfAnotherClusterIsRejected() {
         assertRefused(with(fixture.config("two", 1), new PeerSecret("other", PeerFixture.SECRET.secret())));

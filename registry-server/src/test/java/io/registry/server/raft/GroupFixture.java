@@ -40,6 +40,7 @@ final class GroupFixture implements AutoCloseable {
         final Path data = directory.resolve("node" + nodes.size());
         ClusterMember member = member("node" + nodes.size());
         LogFixture.Mark mark = new LogFixture.Mark();
+        PeerSecret secret = SECRET;
         private @Nullable LogFixture running;
 
         private ClusterMember member(String id) {
@@ -61,7 +62,7 @@ final class GroupFixture implements AutoCloseable {
 
         RaftConfig config() {
             List<String> all = nodes.stream().map(node -> node.member.http()).toList();
-            var group = new GroupConfig(new ListedMembers(all), -1_000, listen(), SECRET, null);
+            var group = new GroupConfig(new ListedMembers(all), -1_000, listen(), secret, null);
             return new RaftConfig(data.resolve("raft"), "test", member, diskReserve, 20_000, group);
         }
 

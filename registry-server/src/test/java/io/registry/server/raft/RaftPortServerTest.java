@@ -64,6 +64,19 @@ class RaftPortServerTest {
     }
 
     @Test
+    void callersWithEitherOfTwoSecretsAreServed() throws IOException {
+        server.close();
+        PeerSecret both = new PeerSecret("test", "the next secret of the tests", SECRET.secret());
+        server = new RaftPortServer(both, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        server.open(address);
+
+        assertThat(ask(SECRET)).isEqualTo(QUESTION);
+        assertThat(ask(new PeerSecret("test", both.secret()))).isEqualTo(QUESTION);
+        assertThatThrownBy(() -> ask(new PeerSecret("test", "a third secret of the tests", SECRET.secret())))
+                .hasMessageContaining("registry.cluster.secret");
+    }
+
+    @Test
     void thePortIsFreeOnceItIsClosed() throws IOException {
         for (int i = 0; i < 20; i++) {
             assertThat(ask(SECRET)).isEqualTo(QUESTION);

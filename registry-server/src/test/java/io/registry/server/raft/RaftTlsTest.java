@@ -169,7 +169,7 @@ class RaftTlsTest {
 
         assertThatThrownBy(() -> ask(address, tls(Step.REQUIRED, own)))
                 .isInstanceOf(RaftPortClient.Unreached.class)
-                .hasMessageContaining("closed the connection during the handshake");
+                .hasMessageContaining("does not know the secret of this cluster");
     }
 
     @ParameterizedTest
@@ -183,6 +183,33 @@ class RaftTlsTest {
             String said = new String(tap.captured(), StandardCharsets.ISO_8859_1);
             assertThat(said.contains(QUESTION)).isEqualTo(!encrypted);
         }
+    }
+
+    /** A member that is refused does not turn ready, which must not follow from a port that is only closed. */
+    @Test
+    void anUntrustedCertificateCountsAsARefusalAndAClosedPortDoesNot() throws IOException {
+        InetSocketAddress address = serve(tls(Step.REQUIRED, own));
+        SocketTls untrusting = tls(Step.REQUIRED, foreign);
+        SocketTls untrusted = new SocketTls(true, true);
+        untrusted.use(foreign.getKeyManagerFactory(), own.getTrustManagerFactory());
+        try (RaftPortClient one = new RaftPortClient(address, SECRET, untrusting, GroupFixture.blankNode());
+                RaftPortClient other = new RaftPortClient(address, SECRET, untrusted, GroupFixture.blankNode())) {
+            assertThat(refusalOf(one)).contains("PKIX");
+            // The callee's alert can be lost with the connection that it closes.
+            Await.until("an alert", Duration.ofMillis(PATIENCE_MILLIS), () -> refusalOf(other) != null);
+
+            for (RaftPortServer server : servers) {
+                server.close();
+            }
+
+            assertThat(refusalOf(one)).isNull();
+        }
+    }
+
+    private static @Nullable String refusalOf(RaftPortClient client) {
+        assertThatThrownBy(() -> client.call(1, new byte[0], PATIENCE_MILLIS))
+                .isInstanceOf(RaftPortClient.Unreached.class);
+        return client.refusal();
     }
 
     @Test

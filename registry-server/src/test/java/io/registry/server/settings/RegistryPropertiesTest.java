@@ -65,6 +65,7 @@ class RegistryPropertiesTest {
         expected.put("registry.cluster.stateful-set", "false");
         expected.put("registry.cluster.advertise", "");
         expected.put("registry.cluster.secret", "");
+        expected.put("registry.cluster.second-secret", "");
         expected.put("registry.connection.setup-timeout", "15s");
         expected.put("registry.connection.idle-check-interval", "3s");
         expected.put("registry.connection.idle-probe-after", "20s");

@@ -67,6 +67,7 @@ public final class RaftPortClient implements Closeable {
     private final ForeignNodes foreignNodes;
     private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
     private volatile boolean closed;
+    private volatile @Nullable String refusal;
 
     /** Connects lazily. {@code tls} is null for plain text. */
     public RaftPortClient(
@@ -119,12 +120,20 @@ public final class RaftPortClient implements Closeable {
         return exchange(answering, kind, request.get(), millis);
     }
 
+    /** Returns why the latest handshake was refused, for a secret or a certificate; null after any other outcome. */
+    public @Nullable String refusal() {
+        return refusal;
+    }
+
     private Connection connect(int millis) throws Unreached {
         try {
-            return introduced(new Connection(RaftPortSocket.connect(address, secret, tls), null), millis);
+            RaftPortSocket socket = RaftPortSocket.connect(address, secret, tls);
+            refusal = null;
+            return introduced(new Connection(socket, null), millis);
         } catch (ForeignNode e) {
             throw e;
         } catch (IOException e) {
+            refusal = e instanceof RaftPortSocket.HandshakeRefused ? e.getMessage() : null;
             throw new Unreached(e);
         }
     }

@@ -16,9 +16,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,19 @@ public final class RaftPortSocket implements Closeable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Frame(int kind, byte[] content) {}
 
+    /**
+     * A Raft port has answered, but it and the caller do not accept each other's secret or certificate. Nothing proves
+     * that a member has said so.
+     */
+    static final class HandshakeRefused extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        private HandshakeRefused(@Nullable String message, @Nullable Throwable cause) {
+            super(message, cause);
+        }
+    }
+
     /** Holds a batch that ends with the largest entry. Members that know only small entries accept 8 MB. */
     public static final int FRAME_BYTES_MAX = 16 << 20;
 
@@ -49,6 +65,9 @@ public final class RaftPortSocket implements Closeable {
     private static final int HANDSHAKE_MILLIS = 3_000;
 
     private static final String NO_HANDSHAKE = "no handshake";
+
+    private static final String OTHER_SECRET = "the other side does not know the secret of this cluster (expected: the"
+            + " same registry.cluster.name and registry.cluster.secret on every member)";
 
     /** Enough for the largest frame on a slow network. */
     private static final int SEND_MILLIS = 30_000;
@@ -83,10 +102,19 @@ public final class RaftPortSocket implements Closeable {
                     HANDSHAKE_MILLIS,
                     NO_HANDSHAKE,
                     () -> handshake(socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
+        } catch (SSLException e) {
+            socket.close();
+            throw isAboutACertificate(e) ? new HandshakeRefused(e.getMessage(), e) : e;
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
         }
+    }
+
+    /** A connection that merely ends is no refusal: a proxy accepts and ends it while its member is down. */
+    private static boolean isAboutACertificate(SSLException failure) {
+        Throwable root = Refusal.root(failure);
+        return root instanceof GeneralSecurityException || root instanceof SSLHandshakeException;
     }
 
     /** Authenticates an incoming connection. */
@@ -152,25 +180,33 @@ public final class RaftPortSocket implements Closeable {
         byte[] caller = calling ? mine : theirs;
         byte[] called = calling ? theirs : mine;
         // The caller authenticates first, so that it gets no proof from which to guess the secret offline.
-        if (!calling) {
-            checkProof(streams, secret.proof(CALLER, caller, called));
-        }
-        write(streams, secret.proof(calling ? CALLER : CALLED, caller, called));
-        if (calling) {
-            checkProof(streams, secret.proof(CALLED, caller, called));
-        }
+        PeerSecret shared = calling ? prove(streams, secret, caller, called) : admit(streams, secret, caller, called);
         return new RaftPortSocket(
                 socket,
                 streams,
-                secret.proof("key of the " + (calling ? CALLER : CALLED), caller, called),
-                secret.proof("key of the " + (calling ? CALLED : CALLER), caller, called));
+                shared.proof("key of the " + (calling ? CALLER : CALLED), caller, called),
+                shared.proof("key of the " + (calling ? CALLED : CALLER), caller, called));
     }
 
-    private static void checkProof(Streams streams, byte[] expected) throws IOException {
-        if (!PeerSecret.same(read(streams, PeerSecret.PROOF_BYTES), expected)) {
-            throw new IOException("the other side does not know the secret of this cluster (expected: the same"
-                    + " registry.cluster.name and registry.cluster.secret on every member)");
+    /** The caller's half. A callee refuses a proof by closing the connection. */
+    private static PeerSecret prove(Streams streams, PeerSecret secret, byte[] caller, byte[] called)
+            throws IOException {
+        write(streams, secret.proof(CALLER, caller, called));
+        byte[] proof = streams.in().readNBytes(PeerSecret.PROOF_BYTES);
+        if (!PeerSecret.same(proof, secret.proof(CALLED, caller, called))) {
+            throw new HandshakeRefused(OTHER_SECRET, null);
         }
+        return secret;
+    }
+
+    /** The callee's half. Returns the secret that the caller has proved. */
+    private static PeerSecret admit(Streams streams, PeerSecret secret, byte[] caller, byte[] called)
+            throws IOException {
+        PeerSecret proved = secret.provedBy(
+                        read(streams, PeerSecret.PROOF_BYTES), each -> each.proof(CALLER, caller, called))
+                .orElseThrow(() -> new IOException(OTHER_SECRET));
+        write(streams, proved.proof(CALLED, caller, called));
+        return proved;
     }
 
     private static void write(Streams streams, byte[]... parts) throws IOException {
