@@ -27,7 +27,8 @@ final class EurekaApi {
             long listBytesMax) {
         Permissions permissions = new Permissions(policy);
         snapshots = new Snapshots(discovery, loop, nanos, new ListLimit(listBytesMax, nanos, counters.tooLarge));
-        writes = new RegistrationRoutes(new Registrations(discovery, loop), instances, permissions, counters);
+        writes = new RegistrationRoutes(
+                new Registrations(discovery, loop), instances, permissions, counters, new RefusalLog(nanos));
         reads = new ListRoutes(discovery, snapshots, permissions, counters, random);
     }
 

@@ -38,6 +38,10 @@ record Registration(ServiceKey service, Instance instance) {
     /** Twice what all metadata may have by default, which is where a list of vips is stored. */
     private static final int VIPS_CHARS_MAX = 2 * Names.METADATA_MAX;
 
+    private static final String SERVICE_NAME = "a service name of up to " + Names.SERVICE_MAX
+            + " characters, without white space, Chinese characters, @@ or a leading @;"
+            + " in Spring, set eureka.instance.appname";
+
     /** What cannot arrive as a segment of a path. */
     private static final Pattern UNROUTABLE = Pattern.compile("^\\.|[/\\\\;\\p{Cntrl}]");
 
@@ -52,18 +56,22 @@ record Registration(ServiceKey service, Instance instance) {
         if (!Scope.application(app).equals(application)) {
             throw refusal("app", app, application + ", as in the path");
         }
-        String host = hostName(info);
+        String hostName = required("hostName", info.hostName());
+        String host = address(hostName, info.ipAddr());
         Map<String, String> amazon = amazonMetadata(info.dataCenterInfo());
         String id = Stream.of(info.instanceId(), amazon.get(DataCenter.INSTANCE_ID))
                 .filter(each -> !isBlank(each))
                 .findFirst()
-                .orElse(host);
+                .orElse(hostName);
         if (UNROUTABLE.matcher(id).find()) {
             throw refusal("instanceId", id, "no dot at the start, and no / \\ ; or control character");
         }
         NodeLimits.checkText("instance.vipAddress", info.vipAddress(), VIPS_CHARS_MAX);
         NodeLimits.checkText("instance.secureVipAddress", info.secureVipAddress(), VIPS_CHARS_MAX);
         String name = serviceName(app, info.vipAddress());
+        if (Names.formatService(name) != null) {
+            throw refusal("app", app, SERVICE_NAME);
+        }
 
         Map<String, String> metadata = new LinkedHashMap<>();
         putAll(
@@ -90,7 +98,7 @@ record Registration(ServiceKey service, Instance instance) {
                 metadata);
         putUnless("", StoredFields.DATA_CENTER, dataCenterName(info.dataCenterInfo()), metadata);
         putAll(amazon, key -> StoredFields.AMAZON_PREFIX + key, metadata);
-        Status status = info.status() == null ? Status.UP : Status.parse("instance.status", info.status());
+        Status status = info.status() == null ? Status.UP : status("status", info.status());
         Instance instance =
                 Instance.builder(host, port).id(id).metadata(metadata).build();
         if (MirrorIds.isCopy(instance)) {
@@ -167,9 +175,12 @@ record Registration(ServiceKey service, Instance instance) {
 
     /** {@code UNKNOWN} stands for none, and {@code UP} would change nothing. */
     private static @Nullable Status sentOverride(InstanceInfo info) {
-        String text = info.overriddenStatus();
-        Status sent = text == null || text.isBlank() ? Status.UNKNOWN : Status.parse("instance.overriddenStatus", text);
+        Status sent = status("overriddenStatus", info.overriddenStatus());
         return sent == Status.UNKNOWN || sent == Status.UP ? null : sent;
+    }
+
+    private static Status status(String field, @Nullable String text) {
+        return text == null || text.isBlank() ? Status.UNKNOWN : Status.parse("instance." + field, text);
     }
 
     /** Returns null for {@code MyOwn}, and for any name that would make Java's clients discard a list. */
@@ -187,13 +198,26 @@ record Registration(ServiceKey service, Instance instance) {
                 : Map.of();
     }
 
-    private static String hostName(InstanceInfo info) {
-        String host = required("hostName", info.hostName());
+    /** Clients send the name of their computer, which may be any text. Then only {@code ipAddr} can be called. */
+    private static String address(String hostName, @Nullable String ipAddr) {
+        if (isAddress(hostName)) {
+            return hostName;
+        }
+        if (ipAddr != null && isAddress(ipAddr)) {
+            return ipAddr;
+        }
+        throw refusal(
+                "hostName",
+                hostName,
+                "a host name or an IP address of up to " + Names.IP_MAX + " characters, here or in ipAddr");
+    }
+
+    private static boolean isAddress(String text) {
         try {
-            Names.checkAddress(host);
-            return host;
+            Names.checkAddress(text);
+            return true;
         } catch (RegistryException e) {
-            throw refusal("hostName", host, "a host name or an IP address, of up to " + Names.IP_MAX + " characters");
+            return false;
         }
     }
 
@@ -206,7 +230,7 @@ record Registration(ServiceKey service, Instance instance) {
             int called = number("securePort", secure);
             if (plain != null && isEnabled("port", plain, true)) {
                 metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("port", plain)));
-            } else if (plain != null && plain.number() != null && plain.number() != called) {
+            } else if (hasOtherNumber(plain, called)) {
                 metadata.put(StoredFields.DISABLED_PORT, String.valueOf(number("port", plain)));
             }
             return called;
@@ -214,15 +238,24 @@ record Registration(ServiceKey service, Instance instance) {
         if (plain != null && !isEnabled("port", plain, true)) {
             metadata.put(StoredFields.DISABLED_PORT, String.valueOf(number("port", plain)));
         }
-        if (secure != null && secure.number() != null && secure.number() != StoredFields.USUAL_SECURE_PORT) {
+        if (hasOtherNumber(secure, StoredFields.USUAL_SECURE_PORT)) {
             metadata.put(StoredFields.OTHER_PORT, String.valueOf(number("securePort", secure)));
         }
         return number("port", plain);
     }
 
+    /** Nobody calls a disabled port, so an invalid number counts as none. */
+    private static boolean hasOtherNumber(@Nullable Port disabled, int usual) {
+        Integer number = disabled == null ? null : disabled.number();
+        return number != null && number != usual && Names.formatPort(number) == null;
+    }
+
     private static boolean isEnabled(String field, Port port, boolean otherwise) {
         if (port.enabled() == null) {
             return otherwise;
+        }
+        if (port.enabled().isBlank()) {
+            return false;
         }
         Boolean enabled = TruthWords.read(port.enabled());
         if (enabled == null) {
@@ -257,14 +290,11 @@ record Registration(ServiceKey service, Instance instance) {
         return 1_000L * (seconds == null || seconds <= 0 ? otherwise : seconds);
     }
 
+    /** Eureka takes any text too. One that is no time counts as absent. */
     private static void putDirty(@Nullable String timestamp, Map<String, String> metadata) {
-        if (timestamp == null) {
-            return;
+        if (timestamp != null && StoredFields.natural(timestamp) >= 0) {
+            metadata.put(StoredFields.DIRTY, timestamp);
         }
-        if (StoredFields.natural(timestamp) < 0) {
-            throw refusal("lastDirtyTimestamp", timestamp, "epoch milliseconds");
-        }
-        metadata.put(StoredFields.DIRTY, timestamp);
     }
 
     private static void putAll(

@@ -48,13 +48,19 @@ final class RegistrationRoutes {
     private final InstanceOperator instances;
     private final Permissions permissions;
     private final Counters counters;
+    private final RefusalLog refusals;
 
     RegistrationRoutes(
-            Registrations registrations, InstanceOperator instances, Permissions permissions, Counters counters) {
+            Registrations registrations,
+            InstanceOperator instances,
+            Permissions permissions,
+            Counters counters,
+            RefusalLog refusals) {
         this.registrations = registrations;
         this.instances = instances;
         this.permissions = permissions;
         this.counters = counters;
+        this.refusals = refusals;
     }
 
     void addTo(RouteGroup routes, Input[] scope) {
@@ -94,6 +100,7 @@ final class RegistrationRoutes {
             if (EurekaDialect.REGISTRATION.error(e.code(), "").status() == 400) {
                 counters.invalid.increment();
             }
+            refusals.refused(call, e);
             throw e;
         }
     }

@@ -181,6 +181,28 @@ class EurekaWireTest {
     }
 
     @Test
+    void theLogNamesEachApplicationThatIsRefused() {
+        for (String name : List.of("MY SERVICE", "订单服务")) {
+            String path = "/eureka/apps/" + Http.encode(name).replace("+", "%20");
+            String body = EurekaMember.body(EurekaMember.instance(name, "a", "web-1", 80));
+
+            send("POST", path, Administrator.AUTHORIZATION, body).expect(400);
+        }
+
+        Await.until("both lines", SOON, () -> refusalsInTheLog().count() == 2);
+        assertThat(refusalsInTheLog())
+                .allMatch(line -> line.contains("caller=127.0.0.1") && line.contains("eureka.instance.appname"))
+                .anyMatch(line -> line.contains("app=MY SERVICE"));
+    }
+
+    private Stream<String> refusalsInTheLog() {
+        return server.log()
+                .lines()
+                .filter(line -> line.contains("Eureka registration refused") && line.contains("instance.app': "))
+                .filter(line -> line.contains("service name"));
+    }
+
+    @Test
     void noErrorHasABody() {
         String admin = Administrator.AUTHORIZATION;
 

@@ -347,13 +347,13 @@ class RegistrationsTest {
             app                | "OTHER"                   | instance.app': OTHER (expected: ORDERS
             hostName           | null                      | instance.hostName': absent
             hostName           | "a b"                     | instance.hostName': a b
+            port               | {"$":-1,"@enabled":false} | instance.port.$': -1
             status             | "SIDEWAYS"                | instance.status': SIDEWAYS (expected: one of
             overriddenStatus   | "SIDEWAYS"                | instance.overriddenStatus': SIDEWAYS
             port               | 80                        | body.instance.port
             port               | null                      | instance.port.$': absent
             port               | {"$":65536}               | instance.port.$': 65536
             securePort         | {"$":1,"@enabled":"maybe"} | instance.securePort.@enabled': maybe
-            lastDirtyTimestamp | "x"                       | instance.lastDirtyTimestamp': x
             metadata           | {"a":{}}                  | body.instance.metadata.a
             leaseInfo          | {"durationInSecs":1e30}   | body.instance.leaseInfo.durationInSecs
             """)
@@ -364,6 +364,48 @@ class RegistrationsTest {
         assertThat(response.body()).contains(reason);
         assertThat(core.services.serviceCount()).isZero();
         assertThat(eureka.rejections("invalid")).isOne();
+    }
+
+    /** Eureka takes each of these too. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            hostName           | "测试-PC"                         | /hostName                 | 127.0.0.9
+            hostName           | "Jürgens Mac"                     | /hostName                 | 127.0.0.9
+            lastDirtyTimestamp | ""                                | /lastDirtyTimestamp       | 0
+            lastDirtyTimestamp | -1                                | /lastDirtyTimestamp       | 0
+            lastDirtyTimestamp | "2030-01-01T00:00:00Z"            | /lastDirtyTimestamp       | 0
+            status             | ""                                | /status                   | UNKNOWN
+            port               | {"$":80.0}                        | /port/$                   | 80
+            port               | {"$":80,"@enabled":""}            | /port/@enabled            | false
+            securePort         | {"$":443,"@enabled":""}           | /securePort/@enabled      | false
+            securePort         | {"$":-1,"@enabled":"false"}       | /securePort/$             | 443
+            leaseInfo          | {"durationInSecs":70.0}           | /leaseInfo/durationInSecs | 70
+            leaseInfo          | {"registrationTimestamp":1.75e12} | /leaseInfo/durationInSecs | 90
+            """)
+    void aLooseRegistrationIsTakenAndRenewed(String field, String value, String pointer, String listed) {
+        eureka.register(a().put("ipAddr", "127.0.0.9").set(field, RecordJson.MAPPER.readTree(value)));
+
+        assertThat(eureka.get(A).at("/instance" + pointer).asString()).isEqualTo(listed);
+        assertThat(eureka.status("PUT", A + "?lastDirtyTimestamp=")).isEqualTo(200);
+    }
+
+    @Test
+    void aDisabledPortBesideTheSecureOneMayHaveAnyNumber() {
+        ObjectNode sent = a();
+        sent.putObject("port").put("$", -1).put("@enabled", "false");
+        sent.putObject("securePort").put("$", 8443).put("@enabled", "true");
+
+        eureka.register(sent);
+
+        assertThat(consumersSee()).containsExactly("web-1:8443");
+    }
+
+    @Test
+    void aHostNameThatIsNoAddressStillServesAsTheId() {
+        eureka.register(a().put("hostName", "é-pc").put("ipAddr", "127.0.0.9").without("instanceId"));
+
+        assertThat(eureka.status("PUT", "/apps/ORDERS/%C3%A9-pc")).isEqualTo(200);
+        assertThat(consumersSee()).containsExactly("127.0.0.9:80");
     }
 
     @ParameterizedTest

@@ -1,0 +1,52 @@
+package io.registry.server.eureka;
+
+import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.http.HttpCall;
+import io.registry.server.net.RateLimitedLog;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs why registrations are refused. An application starts all the same, and its client retries for ever.
+ *
+ * <p><b>Threading</b>: any thread.
+ */
+final class RefusalLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
+
+    /** In one period of {@link RateLimitedLog}. */
+    private static final int APPLICATIONS_MAX = 20;
+
+    private static final int REASON_MAX = 600;
+
+    private final RateLimitedLog period;
+    private final Set<String> logged = new HashSet<>();
+
+    RefusalLog(LongSupplier nanos) {
+        this.period = new RateLimitedLog(nanos);
+    }
+
+    void refused(HttpCall call, RegistryException refusal) {
+        String application = UntrustedText.sanitize(EurekaPaths.application(call));
+        if (admits(application)) {
+            LOG.warn(
+                    "Eureka registration refused: app={} caller={} reason={}",
+                    application,
+                    call.address().proven(),
+                    UntrustedText.sanitize(String.valueOf(refusal.getMessage()), REASON_MAX));
+        }
+    }
+
+    /** Admits one line for each application in a period. */
+    synchronized boolean admits(String application) {
+        if (period.tryAcquire()) {
+            logged.clear();
+        }
+        return logged.size() < APPLICATIONS_MAX && logged.add(application);
+    }
+}
