@@ -527,8 +527,10 @@ enum Stored {
             return DECLINED;
         }
         // For an absent external user, version 1.0.0 answers "ok", and later ones refuse. Both say that it is absent
-        // now.
-        return answer.status() == 200 || answer.body().contains("nobody was deleted") ? DONE : null;
+        // now. The same holds for renaming an absent namespace in 1.1.0.
+        boolean absent =
+                answer.body().contains("nobody was deleted") || answer.body().contains("namespace not exist");
+        return answer.status() == 200 || absent ? DONE : null;
     }
 
     /** Publishes a text, by compare-and-set unless the expected MD5 is {@link #ABSENT}. That always creates an absent entry. */

@@ -9,8 +9,10 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.TrafficCommand;
 import io.registry.server.core.service.ServiceManager;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading</b>: any thread.
  */
 public final class NamespaceOperator {
+
+    /** The default namespace, as lists show it. */
+    public static final Namespace DEFAULT =
+            new Namespace(ServiceKey.DEFAULT_NAMESPACE, ServiceKey.DEFAULT_NAMESPACE, "Default Namespace");
 
     private static final int NAMESPACES_MAX = 10_000;
 
@@ -104,26 +110,63 @@ public final class NamespaceOperator {
             if (exists(namespace.id())) {
                 return CompletableFuture.completedFuture(false);
             }
-            if (store.state().namespaces().size() >= NAMESPACES_MAX) {
-                throw new RegistryException(
-                        ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
-            }
+            checkRoom();
             return log.proposeOr(new AdminCommand.CreateNamespace(namespace), new AdminCommand.PutNamespace(namespace))
                     .thenApply(result -> result == CommandResult.DONE);
         });
     }
 
-    /** Updates a namespace, if it was created. */
-    public CompletionStage<@Nullable Void> update(Namespace namespace) {
-        check(namespace);
-        return log.whenCurrent(() -> find(namespace.id()) == null
-                ? CompletableFuture.completedFuture(null)
-                : log.proposeOr(new AdminCommand.UpdateNamespace(namespace), new AdminCommand.PutNamespace(namespace))
-                        .thenAccept(result -> {}));
+    private void checkRoom() {
+        if (store.state().namespaces().size() >= NAMESPACES_MAX) {
+            throw new RegistryException(ErrorCode.OVER_LIMIT, "namespaces: " + NAMESPACES_MAX + " (expected: fewer)");
+        }
     }
 
     /**
-     * Deletes a namespace, if it was created. A concurrent write into it is kept, and makes it {@link #unnamed}.
+     * Sets the name and the description of a namespace. One that is only in use is created with them.
+     *
+     * @return false if it is neither created nor in use, so that a late update does not undo a deletion
+     * @throws RegistryException {@code INVALID_PARAMETER} for a change of the default namespace
+     */
+    public CompletionStage<Boolean> update(Namespace namespace) {
+        check(namespace);
+        if (namespace.id().equals(DEFAULT.id())) {
+            checkUnchanged(namespace);
+            return CompletableFuture.completedFuture(true);
+        }
+        PersistentCommand put = new AdminCommand.PutNamespace(namespace);
+        return log.whenCurrent(() -> {
+            if (isInUse(namespace.id())) {
+                if (!exists(namespace.id())) {
+                    checkRoom();
+                }
+                return log.propose(put).thenApply(result -> true);
+            }
+            return exists(namespace.id())
+                    ? log.proposeOr(new AdminCommand.UpdateNamespace(namespace), put)
+                            .thenApply(result -> result == CommandResult.DONE)
+                    : CompletableFuture.completedFuture(false);
+        });
+    }
+
+    /** A tool may write back every namespace that it has listed, with or without the description. */
+    private static void checkUnchanged(Namespace written) {
+        if (!written.equals(DEFAULT) && !written.equals(new Namespace(DEFAULT.id(), DEFAULT.name(), ""))) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "namespace " + DEFAULT.id() + " keeps its name and description (expected: another namespace)");
+        }
+    }
+
+    private boolean isInUse(String id) {
+        return services(id) > 0
+                || entries(id) > 0
+                || !store.state().gray().within(id).isEmpty()
+                || !store.state().traffic().rulesOf(id).isEmpty();
+    }
+
+    /**
+     * Deletes a namespace with its traffic rules. A concurrent write into it is kept, and makes it {@link #unnamed}.
      *
      * @throws RegistryException {@code NAMESPACE_IN_USE} if it has instances or entries, or is the default one
      */
@@ -140,8 +183,18 @@ public final class NamespaceOperator {
         checkNone(id, id.isEmpty() ? 0 : entries(id), "configuration entry", "configuration entries");
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         return find(id) == null
-                ? CompletableFuture.completedFuture(null)
+                ? removeRules(id)
                 : log.propose(new AdminCommand.RemoveNamespace(id)).thenAccept(result -> {});
+    }
+
+    /** {@link AdminCommand.RemoveNamespace} does this only for a namespace that was created. */
+    private CompletionStage<@Nullable Void> removeRules(String id) {
+        CompletionStage<@Nullable Void> all = CompletableFuture.completedFuture(null);
+        for (ServiceKey scope : store.state().traffic().rulesOf(id).keySet()) {
+            all = all.thenCompose(done -> log.propose(new TrafficCommand.RemoveTrafficRule(scope)))
+                    .thenAccept(result -> {});
+        }
+        return all;
     }
 
     private static void checkNone(String id, int count, String one, String many) {

@@ -147,16 +147,17 @@ public final class NamespaceRoutes {
     }
 
     private Operation updateV1Operation() {
-        return Operation.of("Sets the name and description of a namespace.", this::updateV1)
+        return Operation.of(
+                        "Sets the name and description of a namespace; false if it is neither created nor in use.",
+                        this::updateV1)
                 .params(V1_UPDATED_ID, V1_UPDATED_NAME, DESCRIPTION)
                 .returnsBare(Boolean.class);
     }
 
     private Response updateV1(HttpCall call) {
         Params params = call.params();
-        call.await(namespaces.update(
-                new Namespace(params.get(V1_UPDATED_ID), params.get(V1_UPDATED_NAME), params.get(DESCRIPTION))));
-        return RecordJson.bare(true);
+        return RecordJson.bare(call.await(namespaces.update(
+                new Namespace(params.get(V1_UPDATED_ID), params.get(V1_UPDATED_NAME), params.get(DESCRIPTION)))));
     }
 
     private Operation deleteV1Operation() {
@@ -196,7 +197,7 @@ public final class NamespaceRoutes {
     }
 
     private Operation updateOperation() {
-        return Operation.of("Sets the name and description of a namespace.", this::update)
+        return Operation.of("Sets the name and description of a namespace that is created or in use.", this::update)
                 .params(ID_REQUIRED, NAMESPACE)
                 .returns(Boolean.class);
     }
@@ -204,7 +205,10 @@ public final class NamespaceRoutes {
     private Response update(HttpCall call) {
         // Rejects a call without an id, which would otherwise get a random one.
         call.params().get(ID_REQUIRED);
-        call.await(namespaces.update(call.params().get(NAMESPACE)));
+        Namespace namespace = call.params().get(NAMESPACE);
+        if (!call.await(namespaces.update(namespace))) {
+            throw notFound(namespace.id());
+        }
         return RecordJson.success(true);
     }
 
@@ -267,13 +271,18 @@ public final class NamespaceRoutes {
 
     private Row find(String id, Format format) {
         if (id.isEmpty() || id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
-            return row(format.defaultId(), "public", "Default Namespace", 0);
+            return row(
+                    format.defaultId(), NamespaceOperator.DEFAULT.name(), NamespaceOperator.DEFAULT.description(), 0);
         }
         Namespace namespace = namespaces.find(id);
         if (namespace == null) {
-            throw new RegistryException(ErrorCode.NAMESPACE_NOT_FOUND, "namespaceId [ " + id + " ] not exist");
+            throw notFound(id);
         }
         return row(namespace, format);
+    }
+
+    private static RegistryException notFound(String id) {
+        return new RegistryException(ErrorCode.NAMESPACE_NOT_FOUND, "namespaceId [ " + id + " ] not exist");
     }
 
     private Row row(Namespace namespace, Format format) {

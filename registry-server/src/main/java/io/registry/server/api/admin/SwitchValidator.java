@@ -17,6 +17,17 @@ final class SwitchValidator {
     /** The longest value of a switch that takes any text. */
     private static final int TEXT_MAX = 4096;
 
+    /** Nacos shows these switches under another name than it sets them by. Here both names set them. */
+    private static final Map<String, String> SHOWN_NAMES = Map.of(
+            "healthCheckEnabled",
+            Switches.CHECK,
+            "checkTimes",
+            "healthCheckTimes",
+            "distroEnabled",
+            "distro",
+            "defaultPushCacheMillis",
+            Switches.PUSH_CACHE_MILLIS);
+
     record Setting(String entry, String value) {}
 
     private SwitchValidator() {}
@@ -27,7 +38,8 @@ final class SwitchValidator {
      * @return the setting to store; null for an unknown or read-only entry, which is not an error
      * @throws RegistryException if the value is invalid
      */
-    static @Nullable Setting check(String entry, String value) {
+    static @Nullable Setting check(String name, String value) {
+        String entry = SHOWN_NAMES.getOrDefault(name, name);
         return switch (entry) {
             case Switches.PUSH_CACHE_MILLIS ->
                 atLeast(entry, value, 10_000, "min cache time for http or tcp is too small(<10000)");
@@ -53,8 +65,16 @@ final class SwitchValidator {
             case "mysqlHealthParams" -> healthParams(entry, value, false);
             case Switches.LIMITED_URLS -> limits(value);
             case Switches.OVERRIDDEN_SERVER_STATUS, "masters" -> new Setting(entry, bounded(entry, value));
-            default -> null;
+            default -> shownPushVersion(entry, value);
         };
+    }
+
+    private static @Nullable Setting shownPushVersion(String name, String version) {
+        return PUSH_TYPES.stream()
+                .filter(type -> name.equals(versionEntry(type)) || name.equalsIgnoreCase("pushVersionOf" + type))
+                .findAny()
+                .map(type -> pushVersion(type + ":" + version))
+                .orElse(null);
     }
 
     private static Setting atLeast(String entry, String value, long least, String refusal) {

@@ -1,10 +1,13 @@
 package io.registry.server.api.naming;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.InstanceJson;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.core.command.InstanceOperator;
+import io.registry.server.core.command.InstanceRef;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -61,7 +64,34 @@ public final class AdminInstanceRoutes {
                 .get("", detailOperation())
                 .get("/list", listOperation());
         MetadataBatch.enveloped(instances).addTo(admin);
-        routes.under(CONSOLE, operate).put("", update).with(inspect).get("/list", pageOperation());
+        routes.under(CONSOLE, operate)
+                .put("", update)
+                .with(operate.audited(Audit.DEREGISTRATION))
+                .delete("", removeOperation())
+                .with(inspect)
+                .get("/list", pageOperation());
+    }
+
+    private Operation removeOperation() {
+        return Operation.of("Deregisters a persistent instance. An ephemeral one is refused.", this::remove)
+                .params(ServiceNames.SERVICE, InstanceParams.REF)
+                .returns(String.class);
+    }
+
+    private Response remove(HttpCall call) {
+        ServiceKey service = call.params().get(ServiceNames.SERVICE);
+        InstanceRef named = call.params().get(InstanceParams.REF);
+        ServiceView view = discovery.service(service);
+        if (Boolean.TRUE.equals(named.ephemeral())
+                || view != null && view.ephemeral() && view.instance(named.ip(), named.port()) != null) {
+            throw new RegistryException(
+                    ErrorCode.INVALID_PARAMETER,
+                    "instance " + named + ": ephemeral (expected: a persistent one; stop its application, or drain it"
+                            + " with PUT /v3/admin/ns/drain)");
+        }
+        call.await(instances.deregister(
+                call.origin(), service, new InstanceRef(named.ip(), named.port(), named.cluster(), false)));
+        return ResultBody.OK;
     }
 
     private Operation patchOperation() {

@@ -76,7 +76,7 @@ class NamespaceIT {
         assertThat(http.post(V1, "customNamespaceId", "public", "namespaceName", "mine")
                         .ok())
                 .isEqualTo("false");
-        http.put(V2, "namespaceId", "public", "namespaceName", "mine").ok();
+        http.put(V2, "namespaceId", "public", "namespaceName", "mine").expect(400);
         assertThat(http.get(V3, "namespaceId", "public").ok())
                 .contains("\"namespace\":\"public\",\"namespaceShowName\":\"public\"");
     }
