@@ -39,8 +39,9 @@ public final class PrivateFiles {
     private static final int SETGID = 02000;
 
     /** The entries that a node creates in its data directory. */
-    private static final Pattern OURS = Pattern.compile(
-            "lock|raft|removed|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*|.*\\.tmp");
+    private static final Pattern OURS =
+            Pattern.compile("lock|raft|removed|flight|admin-password|(node|cluster)\\.properties|ephemeral\\.snapshot.*"
+                    + "|(ldap|oidc)-last-contact|.*\\.tmp");
 
     /** The entries that a node reads at startup. */
     private static final List<String> NEEDED = List.of("raft", "cluster.properties", "ephemeral.snapshot");

@@ -35,10 +35,13 @@ class PrivateFilesTest {
     @Test
     void aDirectoryOfThisNodeAloneIsClosedWithAllThatIsInIt() throws IOException {
         Files.writeString(data.resolve("cluster.conf"), "10.0.0.1:8848\n");
+        open(Files.writeString(data.resolve("ldap-last-contact"), "1\n"), "rw-r--r--");
+        Files.writeString(data.resolve("oidc-last-contact"), "1\n");
 
         NodeIdentity.take(data, false, 0).close();
 
         assertThat(rights(data)).isEqualTo("rwx------");
+        assertThat(rights(data.resolve("ldap-last-contact"))).isEqualTo("rw-------");
         assertThat(rights(data.resolve("lock"))).isEqualTo("rw-------");
         assertThat(rights(data.resolve("node.properties"))).isEqualTo("rw-------");
         assertThat(rights(data.resolve("raft"))).isEqualTo("rwx------");
