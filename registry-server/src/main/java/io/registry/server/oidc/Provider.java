@@ -3,6 +3,7 @@ package io.registry.server.oidc;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
@@ -181,10 +182,16 @@ final class Provider implements LoginSource {
         return new Verified(claims, keys);
     }
 
+    /** Tries each key by itself, because Nimbus gives up at the first one that does not suit the algorithm. */
     private static boolean isSignedBy(SignedJWT jwt, JWKSet keys) {
+        return keys.getKeys().stream().anyMatch(key -> isSignedBy(jwt, key));
+    }
+
+    private static boolean isSignedBy(SignedJWT jwt, JWK key) {
         DefaultJOSEProcessor<SecurityContext> processor = new DefaultJOSEProcessor<>();
         processor.setJWSTypeVerifier(TYPES);
-        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        processor.setJWSKeySelector(
+                new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(new JWKSet(key))));
         try {
             processor.process(jwt, null);
             return true;

@@ -1,6 +1,8 @@
 package io.registry.server.oidc;
 
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.registry.api.error.ErrorCode;
@@ -9,6 +11,10 @@ import io.registry.server.codec.UntrustedText;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +55,7 @@ final class ProviderDiscovery {
 
     private volatile @Nullable Published published;
     private volatile @Nullable String problem;
+    private List<String> skippedBefore = List.of();
 
     ProviderDiscovery(OidcConfig config, ProviderClient client, ScheduledExecutorService scheduler) {
         this.config = config;
@@ -172,7 +179,7 @@ final class ProviderDiscovery {
             URI document = URI.create(config.issuer().replaceFirst("/$", "") + "/.well-known/openid-configuration");
             OIDCProviderMetadata metadata =
                     withDocument || before == null ? metadata(client.get(document)) : before.metadata();
-            JWKSet keys = JWKSet.parse(client.get(metadata.getJWKSetURI())).toPublicJWKSet();
+            JWKSet keys = readableKeys(client.get(metadata.getJWKSetURI()));
             if (before != null && problem == null && before.keys().equals(keys)) {
                 keys = before.keys();
             } else {
@@ -186,6 +193,33 @@ final class ProviderDiscovery {
             // Nimbus also throws unchecked exceptions for malformed documents.
             failed(config.issuer() + ": malformed discovery document or keys: " + e.getMessage());
         }
+    }
+
+    /** Skips a key that it cannot read, as RFC 7517 asks in section 5. Nimbus would reject the whole set. */
+    private JWKSet readableKeys(String document) throws java.text.ParseException {
+        List<Object> all = JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(document), "keys");
+        if (all == null) {
+            throw new java.text.ParseException("the key set has no member \"keys\"", 0);
+        }
+        List<JWK> keys = new ArrayList<>();
+        List<String> skipped = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            try {
+                keys.addAll(JWKSet.parse(Map.of("keys", Collections.singletonList(all.get(i))))
+                        .getKeys());
+            } catch (java.text.ParseException | RuntimeException e) {
+                skipped.add("key " + (i + 1) + ": "
+                        + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            }
+        }
+        if (!skipped.isEmpty() && !skipped.equals(skippedBefore)) {
+            LOG.warn(
+                    "unreadable OIDC keys skipped: issuer={} {}",
+                    config.issuer(),
+                    UntrustedText.sanitize(String.join("; ", skipped), 400));
+        }
+        skippedBefore = skipped;
+        return new JWKSet(keys).toPublicJWKSet();
     }
 
     private OIDCProviderMetadata metadata(String document) throws IOException, ParseException {
