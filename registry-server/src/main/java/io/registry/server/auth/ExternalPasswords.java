@@ -3,33 +3,25 @@ package io.registry.server.auth;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.LoginLimits.Caller;
 import io.registry.server.auth.LoginLimits.Charge;
+import io.registry.server.auth.PasswordMemory.Verdict;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.persistent.PersistentStore;
 import java.text.Normalizer;
-import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords at a {@link LoginSource}, and remembers the verdicts briefly. It has limits of its own, so that
- * neither a source's users nor its outage affect those of local users.
+ * Checks passwords at a {@link LoginSource}, unless its {@link PasswordMemory} has the answer. It has limits of its own,
+ * so that neither a source's users nor its outage affect those of local users.
  *
  * <p><b>Threading</b>: thread-safe; blocks.
  */
 final class ExternalPasswords {
 
-    private static final Duration ACCEPTED_FOR = Duration.ofMinutes(1);
-
-    /** Longer than the limits take to return an attempt, so a process that repeats a wrong password locks nobody out. */
-    private static final Duration REFUSED_FOR = Duration.ofSeconds(10);
-
     private static final Pattern IGNORED_IN_NAMES = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
-
-    /** Has the account if the password is right, and else the reason. A login made with it would end at {@code loginEndMillis}. */
-    record Verdict(@Nullable Account account, String reason, long endNanos, long loginEndMillis) {}
 
     /** {@code digest} identifies name and password. */
     record Request(String user, String password, String digest, String network, Credentials call) {
@@ -44,8 +36,6 @@ final class ExternalPasswords {
     private final Consumer<Request> onRefusal;
     private final LongSupplier nanos;
     private final LoginLimits limits;
-    private final VerifiedCache<String, Verdict> verdicts = new VerifiedCache<>(8_192);
-    private final VerifiedCache<String, Verdict> lastAccepted = new VerifiedCache<>(8_192);
     private final SharedChecks<Verdict> checks =
             new SharedChecks<>(32, "too many logins are waiting for the directory, please try again later!");
 
@@ -67,19 +57,19 @@ final class ExternalPasswords {
         String prefix = source.name() + "/";
         String login = request.user().substring(request.user().startsWith(prefix) ? prefix.length() : 0);
         Caller caller = new Caller(request.network(), fold(login));
-        Verdict before = verdicts.get(request.digest());
+        PasswordMemory memory = Objects.requireNonNull(source.passwords());
+        Verdict before = memory.verdict(request.digest());
         Account accepted = before == null ? null : before.account();
         if (accepted != null) {
             limits.check(caller);
         }
-        boolean reusable = accepted == null || (!fresh && exists(accepted));
+        boolean reusable =
+                accepted == null || (!fresh && exists(accepted) && memory.isStillRight(accepted, request.password()));
         // A client that sends its password with each call fares no worse in an outage than one that has logged in.
         Verdict standby = accepted != null && reusable && request.call().ofClient() ? before : null;
         Verdict verdict;
         try {
-            verdict = before != null
-                            && reusable
-                            && (nanos.getAsLong() - before.endNanos() < 0 || (standby != null && isInGrace(standby)))
+            verdict = before != null && reusable && (memory.isRecent(before) || (standby != null && isInGrace(standby)))
                     ? before
                     : checks.run(request.digest(), () -> ask(source, login, request, caller, accepted != null));
         } catch (RegistryException e) {
@@ -120,6 +110,7 @@ final class ExternalPasswords {
 
     /** A password that was right before is no guess, so the failures of others do not keep it from the source. */
     private Verdict ask(LoginSource source, String login, Request request, Caller caller, boolean wasRight) {
+        PasswordMemory memory = Objects.requireNonNull(source.passwords());
         Charge attempt = wasRight ? Charge.NONE : limits.takeAttempt(caller);
         Charge comparison = wasRight ? Charge.NONE : limits.takeComparison(caller);
         Verdict verdict;
@@ -133,21 +124,20 @@ final class ExternalPasswords {
             verdict = new Verdict(
                     account,
                     "",
-                    nanos.getAsLong() + ACCEPTED_FOR.toNanos(),
+                    nanos.getAsLong(),
                     external.nowMillis() + external.sessionLife().toMillis());
-            lastAccepted.put(caller.name(), verdict);
         } catch (LoginSource.RefusedException e) {
-            verdict = new Verdict(null, String.valueOf(e.getMessage()), nanos.getAsLong() + REFUSED_FOR.toNanos(), 0);
+            verdict = new Verdict(null, String.valueOf(e.getMessage()), nanos.getAsLong(), 0);
         } catch (RegistryException e) {
             comparison.refund();
             // An outage costs no attempt, unless it reveals that this is not the remembered password.
-            Verdict last = lastAccepted.get(caller.name());
-            if (last == null || (nanos.getAsLong() - last.endNanos() >= 0 && !canStandBy(last))) {
+            Verdict last = memory.lastAccepted(caller.name());
+            if (last == null || (!memory.isRecent(last) && !canStandBy(last))) {
                 attempt.refund();
             }
             throw e;
         }
-        verdicts.put(request.digest(), verdict);
+        memory.remember(request.digest(), caller.name(), verdict);
         return verdict;
     }
 }

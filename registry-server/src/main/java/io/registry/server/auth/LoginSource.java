@@ -51,14 +51,22 @@ public interface LoginSource {
 
     Status status();
 
-    /** Checks that the source answers, and returns a memo for {@link #recall} that holds no secret. Blocks. */
+    /**
+     * Checks that a login could succeed, and returns a memo for {@link #recall} that holds no secret. Nothing that a
+     * caller sends may decide its outcome. Blocks.
+     */
     String probe() throws IOException;
 
     /** Takes the last memo from before a restart, because the source does not answer. */
     default void recall(String memo) {}
 
+    /** Returns where it records its answers about passwords; null if it takes none. */
+    default @Nullable PasswordMemory passwords() {
+        return null;
+    }
+
     default boolean takesPasswords() {
-        return false;
+        return passwords() != null;
     }
 
     /** Blocks for a bounded time. */

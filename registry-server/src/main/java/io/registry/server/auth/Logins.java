@@ -140,7 +140,7 @@ public final class Logins implements Authenticator {
         if (account == null && source != null) {
             ExternalPasswords.Request request =
                     new ExternalPasswords.Request(user, password, digest, caller.network(), call);
-            ExternalPasswords.Verdict verdict = externalPasswords.check(source, request, fresh);
+            PasswordMemory.Verdict verdict = externalPasswords.check(source, request, fresh);
             account = verdict.account();
             reason = " " + source.name() + "=" + verdict.reason();
         }

@@ -42,8 +42,6 @@ public final class SourceWatch {
     /** How long clients have to renew their credentials after an outage. */
     private static final Duration RECOVERY = Duration.ofMinutes(1);
 
-    private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
-
     private final LoginSource source;
     private final Duration every;
     private final Duration grace;
@@ -54,11 +52,12 @@ public final class SourceWatch {
     /** Whatever has expired by then could have been renewed; 0 if the source was never reached. */
     private volatile long renewableMillis;
 
+    /** The first probe that succeeds from then on ends the outage; 0 once it has. */
     private volatile long recoveredMillis;
+
     private volatile long silentFromMillis = Long.MAX_VALUE;
     private volatile @Nullable String failure;
-    private long savedMillis;
-    private String savedMemo = "";
+    private boolean saveFailed;
 
     public SourceWatch(
             LoginSource source,
@@ -106,17 +105,24 @@ public final class SourceWatch {
             recoveredMillis = now + RECOVERY.toMillis();
         } else if (now >= recoveredMillis) {
             renewableMillis = now;
+            recoveredMillis = 0;
         }
         failure = null;
         silentFromMillis = Long.MAX_VALUE;
-        if (mayStore.getAsBoolean() && (now - savedMillis >= SAVE_EVERY.toMillis() || !memo.equals(savedMemo))) {
-            savedMillis = now;
-            savedMemo = memo;
-            try {
-                AtomicFile.write(file, (renewableMillis + "\n" + memo).getBytes(StandardCharsets.UTF_8));
-            } catch (IOException e) {
+        if (mayStore.getAsBoolean()) {
+            save(memo);
+        }
+    }
+
+    private void save(String memo) {
+        try {
+            AtomicFile.write(file, (renewableMillis + "\n" + memo).getBytes(StandardCharsets.UTF_8));
+            saveFailed = false;
+        } catch (IOException e) {
+            if (!saveFailed) {
                 LOG.warn("last contact with a login source not saved: file={} cause={}", file, e.toString());
             }
+            saveFailed = true;
         }
     }
 
@@ -147,9 +153,7 @@ public final class SourceWatch {
 
     /** Returns whether a credential that ends then is still good for the calls of a client. */
     boolean covers(long endMillis) {
-        return (isDown() || wallMillis.getAsLong() < recoveredMillis)
-                && endMillis > renewableMillis
-                && isWithinGrace(endMillis);
+        return (isDown() || recoveredMillis != 0) && endMillis > renewableMillis && isWithinGrace(endMillis);
     }
 
     public void problems(Consumer<Problem> found) {

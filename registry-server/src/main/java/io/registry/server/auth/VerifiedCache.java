@@ -19,7 +19,7 @@ public final class VerifiedCache<K, V> {
     private final ToIntFunction<V> weight;
     private final AtomicInteger youngWeight = new AtomicInteger();
     private volatile Map<K, V> young = new ConcurrentHashMap<>();
-    private volatile Map<K, V> old = Map.of();
+    private volatile Map<K, V> old = new ConcurrentHashMap<>();
 
     public VerifiedCache(int generationMax) {
         this(generationMax, value -> 1);
@@ -45,6 +45,11 @@ public final class VerifiedCache<K, V> {
     /** A key may have an earlier value among them too. */
     Stream<V> values() {
         return Stream.concat(young.values().stream(), old.values().stream());
+    }
+
+    void remove(K key) {
+        old.remove(key);
+        young.remove(key);
     }
 
     public void put(K key, V value) {

@@ -6,30 +6,33 @@ import io.registry.client.tls.TlsContexts;
 import io.registry.client.tls.TlsFiles;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.LoginSource;
+import io.registry.server.auth.PasswordMemory;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import io.registry.server.core.member.Problem;
 import io.registry.server.ldap.LdapConnection.Step;
 import io.registry.server.net.RateLimitedLog;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.naming.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks a password by searching for the user's entry and binding as it. Each login has its own connection, and starts
- * at the address that answered last.
+ * at the address that answered last. Every bind is recorded in the {@link PasswordMemory}.
  *
  * <p><b>Threading</b>: thread-safe; blocks a bounded number of callers.
  */
@@ -52,9 +55,14 @@ final class Directory implements LoginSource {
         T send(LdapConnection connection) throws IOException, RefusedException;
     }
 
+    @FunctionalInterface
+    private interface Bind {
+        void send() throws IOException, RefusedException;
+    }
+
     private final LdapConfig config;
     private final GroupRoles roles;
-    private final WrongPasswords wrong;
+    private final PasswordMemory memory;
 
     /** When a login has last met each group that is mapped but does not count. */
     private final Map<Problem, Long> ignoredNanos = new ConcurrentHashMap<>();
@@ -66,13 +74,10 @@ final class Directory implements LoginSource {
     private volatile int preferred;
     private volatile @Nullable String problem;
 
-    /** When the directory last refused the account that searches; null if it has accepted it since. */
-    private volatile @Nullable Long readerRefusedNanos;
-
-    Directory(LdapConfig config, GroupRoles roles, WrongPasswords wrong, LongSupplier nanos) {
+    Directory(LdapConfig config, GroupRoles roles, PasswordMemory memory, LongSupplier nanos) {
         this.config = config;
         this.roles = roles;
-        this.wrong = wrong;
+        this.memory = memory;
         this.nanos = nanos;
         this.tls = new TlsContexts(new TlsFiles(config.trustCertificate(), null, null));
         this.limit = new ConcurrencyLimit(
@@ -95,8 +100,8 @@ final class Directory implements LoginSource {
     }
 
     @Override
-    public boolean takesPasswords() {
-        return true;
+    public PasswordMemory passwords() {
+        return memory;
     }
 
     @Override
@@ -110,21 +115,56 @@ final class Directory implements LoginSource {
     private LoginSource.User logIn(LdapConnection connection, String login, String password)
             throws IOException, RefusedException {
         LdapConnection.Entry entry = connection.find(login, roles);
-        WrongPasswords.Mark mark = WrongPasswords.Mark.of(entry, password);
-        if (wrong.has(mark)) {
-            throw new RefusedException("the directory has refused this password within the last hour");
+        // Wrong guesses would lock this account, and so cause an outage.
+        if (entry.reader()
+                && !MessageDigest.isEqual(
+                        password.getBytes(StandardCharsets.UTF_8),
+                        config.bindPassword().getBytes(StandardCharsets.UTF_8))) {
+            throw new RefusedException("this is the account that searches, and the password is not its bind-password");
         }
-        try {
-            connection.checkPassword(entry, password);
-        } catch (RefusedException e) {
-            if (!entry.locked()
-                    && WRONG_PASSWORD.matcher(String.valueOf(e.getMessage())).find()) {
-                wrong.addEverywhere(mark);
-            }
-            throw e;
-        }
+        bindAsUser(connection, entry, password, false);
         entry.ignored().forEach(group -> ignoredNanos.put(group, nanos.getAsLong()));
         return entry.user();
+    }
+
+    private void bindAsUser(LdapConnection connection, LdapConnection.Entry entry, String password, boolean test)
+            throws IOException, RefusedException {
+        bind(entry.password(), password, entry.locked(), test, () -> connection.checkPassword(entry, password));
+    }
+
+    /** Each address has its own pause, because a replica may learn a new password late. */
+    private void bindAsReader(LdapConnection connection, boolean test) throws IOException {
+        if (config.bindDn().isEmpty()) {
+            return;
+        }
+        PasswordMemory.Entry reader =
+                new PasswordMemory.Entry(connection.url() + " " + config.bindDn(), "", false, Set.of());
+        try {
+            bind(reader, config.bindPassword(), false, test, connection::bindAsReader);
+        } catch (RefusedException e) {
+            throw new IOException(connection.url() + ", bind: " + e.getMessage(), e);
+        }
+    }
+
+    /** An administrator's {@code test} binds even during a pause. */
+    private void bind(PasswordMemory.Entry entry, String password, boolean locked, boolean test, Bind bind)
+            throws IOException, RefusedException {
+        if (!test) {
+            memory.beforeBind(entry, password);
+        }
+        try {
+            bind.send();
+        } catch (RefusedException e) {
+            memory.refused(
+                    entry,
+                    password,
+                    !locked
+                            && WRONG_PASSWORD
+                                    .matcher(String.valueOf(e.getMessage()))
+                                    .find());
+            throw e;
+        }
+        memory.accepted(entry, password, test);
     }
 
     void problems(Consumer<Problem> found) {
@@ -144,16 +184,18 @@ final class Directory implements LoginSource {
         }
     }
 
+    /** Makes as many requests as a login, under the same deadline. It waits for no login, so a flood cannot fail it. */
     @Override
     public String probe() throws IOException {
-        Long refused = readerRefusedNanos;
-        if (refused != null && nanos.getAsLong() - refused < WrongPasswords.KEPT_FOR.toNanos()) {
-            // Probes must not lock that account. The next login tries it again.
-            throw new IOException(problem);
-        }
         try {
             return askInTurn(connection -> {
-                connection.readBase();
+                connection.findNobody(roles);
+                // This stands for the bind of the user.
+                if (config.bindDn().isEmpty()) {
+                    connection.readBase();
+                } else {
+                    bindAsReader(connection, false);
+                }
                 return "";
             });
         } catch (RefusedException | RegistryException e) {
@@ -169,14 +211,14 @@ final class Directory implements LoginSource {
             try (LdapConnection connection =
                     new LdapConnection(config, config.urls().get(at), nanos, step -> {})) {
                 connection.open(tls);
-                preferred = at;
-                problem = null;
-                readerRefusedNanos = null;
-                return request.send(connection);
+                bindAsReader(connection, false);
+                T answer = request.send(connection);
+                answered(at);
+                return answer;
+            } catch (RefusedException e) {
+                answered(at);
+                throw e;
             } catch (IOException e) {
-                if (e.getCause() instanceof AuthenticationException) {
-                    readerRefusedNanos = nanos.getAsLong();
-                }
                 failures.add(String.valueOf(e.getMessage()));
                 if (failureLog.tryAcquire()) {
                     LOG.warn("LDAP request failed (logged at most every 30 s): {}", e.getMessage());
@@ -188,13 +230,19 @@ final class Directory implements LoginSource {
         throw unavailable(cause);
     }
 
-    /** Goes through a login at every address, as far as the arguments allow, and stores nothing. */
+    private void answered(int at) {
+        preferred = at;
+        problem = null;
+    }
+
+    /** Goes through a login at every address, as far as the arguments allow, and stores no user. */
     List<Step> test(@Nullable String login, @Nullable String password) {
         return limit.run(() -> {
             List<Step> steps = new ArrayList<>();
             for (URI url : config.urls()) {
                 try (LdapConnection connection = new LdapConnection(config, url, nanos, steps::add)) {
                     connection.open(tls);
+                    bindAsReader(connection, true);
                     connection.readBase();
                     if (login == null) {
                         continue;
@@ -204,7 +252,7 @@ final class Directory implements LoginSource {
                     // Only once, or a mistyped password could lock the account.
                     if (password != null
                             && steps.stream().noneMatch(step -> step.step().equals("password"))) {
-                        connection.checkPassword(entry, password);
+                        bindAsUser(connection, entry, password, true);
                     }
                 } catch (IOException | RefusedException e) {
                     LOG.debug("LDAP test ended with a failed step: url={}", url, e);

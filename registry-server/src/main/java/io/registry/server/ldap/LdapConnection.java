@@ -4,6 +4,7 @@ import io.registry.client.tls.TlsContexts;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.LoginSource.RefusedException;
+import io.registry.server.auth.PasswordMemory;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
@@ -13,6 +14,8 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -27,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.naming.AuthenticationException;
 import javax.naming.Context;
+import javax.naming.InvalidNameException;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
@@ -64,8 +69,13 @@ final class LdapConnection implements AutoCloseable {
     /** The ids that survive a rename, in OpenLDAP, Active Directory and 389 Directory Server. */
     private static final List<String> IDS = List.of("entryUUID", "objectGUID", "nsUniqueId");
 
+    private static final String CHANGED = "pwdChangedTime";
+
     /** When the password was set, in Active Directory and under OpenLDAP's password policy. */
-    private static final List<String> PASSWORD_TIMES = List.of("pwdLastSet", "pwdChangedTime");
+    private static final List<String> PASSWORD_TIMES = List.of("pwdLastSet", CHANGED);
+
+    /** Active Directory takes these in place of a DN, the first with a domain before or behind it. */
+    private static final List<String> BIND_NAMES = List.of("sAMAccountName", "userPrincipalName");
 
     private static final String MODIFIED = "modifyTimestamp";
     private static final String FAILED = "pwdFailureTime";
@@ -81,10 +91,16 @@ final class LdapConnection implements AutoCloseable {
      * A user's entry. The user has the names of their groups, and also the DNs of those that a mapping may mean.
      *
      * @param ignored the groups that have a mapped name and yet do not count
-     * @param passwordVersion changes with the password, as far as the directory shows that
      * @param locked whether even the right password may be called wrong
+     * @param reader whether this is the account that searches
      */
-    record Entry(String dn, LoginSource.User user, List<Problem> ignored, String passwordVersion, boolean locked) {}
+    record Entry(
+            String dn,
+            LoginSource.User user,
+            List<Problem> ignored,
+            PasswordMemory.Entry password,
+            boolean locked,
+            boolean reader) {}
 
     @FunctionalInterface
     private interface Action<T> {
@@ -104,7 +120,10 @@ final class LdapConnection implements AutoCloseable {
         this.steps = steps;
     }
 
-    /** Connects, and binds as the account that searches. */
+    URI url() {
+        return url;
+    }
+
     void open(TlsContexts tls) throws IOException, RefusedException {
         boolean ldaps = url.getScheme().equals("ldaps");
         SSLSocketFactory secure = ldaps || config.startTls()
@@ -120,9 +139,6 @@ final class LdapConnection implements AutoCloseable {
         });
         if (secure != null) {
             step("tls", () -> ldaps ? handshake(secure) : startTls(secure));
-        }
-        if (!config.bindDn().isEmpty()) {
-            step("bind", () -> bind(config.bindDn(), config.bindPassword()));
         }
     }
 
@@ -159,11 +175,20 @@ final class LdapConnection implements AutoCloseable {
                 .getProtocol();
     }
 
-    private String bind(String dn, String password) throws NamingException {
+    void bindAsReader() throws IOException, RefusedException {
+        step("bind", () -> bind(config.bindDn(), config.bindPassword()));
+    }
+
+    private String bind(String dn, String password) throws NamingException, RefusedException {
         context().addToEnvironment(Context.SECURITY_AUTHENTICATION, "simple");
         context().addToEnvironment(Context.SECURITY_PRINCIPAL, dn);
         context().addToEnvironment(Context.SECURITY_CREDENTIALS, password);
-        context().reconnect(null);
+        try {
+            context().reconnect(null);
+        } catch (AuthenticationException | OperationNotSupportedException | InvalidAttributeValueException e) {
+            // The result codes 49, 53 and 19; some directories use the last two for disabled and locked accounts.
+            throw new RefusedException(e.getExplanation());
+        }
         return dn;
     }
 
@@ -185,13 +210,39 @@ final class LdapConnection implements AutoCloseable {
                         .collect(Collectors.joining("; ")));
     }
 
-    private SearchResult onlyMatch(String login) throws NamingException, RefusedException {
+    /**
+     * Makes the searches of {@link #find} for a user and a group that do not exist. With real ones, whoever can make an
+     * entry large or slow could feign an outage.
+     */
+    void findNobody(GroupRoles roles) throws IOException, RefusedException {
+        String name = UUID.randomUUID().toString();
+        step("user", () -> matches(name), found -> "");
+        step(
+                "groups",
+                () -> {
+                    LdapName group = new LdapName(groupSearchBase());
+                    group.add(new Rdn("cn", name));
+                    groupsWith(group.toString(), name);
+                    return groupsNamedLike(roles.mappings().isEmpty() ? List.of() : List.of(group));
+                },
+                found -> "");
+    }
+
+    private List<SearchResult> matches(String login) throws NamingException {
         String[] attributes = Stream.of(
-                        IDS, PASSWORD_TIMES, List.of(config.userAttribute(), MEMBER_OF, MODIFIED, FAILED, LOCKED))
+                        IDS,
+                        PASSWORD_TIMES,
+                        BIND_NAMES,
+                        List.of(config.userAttribute(), MEMBER_OF, MODIFIED, FAILED, LOCKED))
                 .flatMap(List::stream)
+                .distinct()
                 .toArray(String[]::new);
+        return search(config.base(), config.userFilter(), attributes, 2, login);
+    }
+
+    private SearchResult onlyMatch(String login) throws NamingException, RefusedException {
         String query = config.userFilter().replace("{0}", login) + " under " + config.base();
-        List<SearchResult> found = search(config.base(), config.userFilter(), attributes, 2, login);
+        List<SearchResult> found = matches(login);
         if (found.size() != 1) {
             throw new RefusedException((found.isEmpty() ? "no entry matches " : "several entries match ") + query);
         }
@@ -205,11 +256,7 @@ final class LdapConnection implements AutoCloseable {
                 .findFirst()
                 .orElse(login.strip());
         List<String> groupDns = values(found, MEMBER_OF);
-        if (!config.groupFilter().isEmpty()) {
-            String base = config.groupBase().isEmpty() ? config.base() : config.groupBase();
-            search(base, config.groupFilter(), new String[0], 0, dn, name)
-                    .forEach(group -> groupDns.add(group.getNameInNamespace()));
-        }
+        groupsWith(dn, name).forEach(group -> groupDns.add(group.getNameInNamespace()));
         LdapName groupBase = new LdapName(config.groupBase());
         Set<String> groups = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         Set<LdapName> own = new TreeSet<>();
@@ -218,28 +265,67 @@ final class LdapConnection implements AutoCloseable {
         }
         own.removeIf(group -> group.isEmpty() || !group.startsWith(groupBase));
         List<Problem> ignored = new ArrayList<>();
+        List<SearchResult> similar = groupsNamedLike(own.stream()
+                .filter(group -> isMapped(group, roles) && !isImitation(group, roles))
+                .toList());
         for (LdapName group : own) {
-            groups.addAll(namesThatCount(group, roles, ignored::add));
+            groups.addAll(namesThatCount(group, similar, roles, ignored::add));
         }
         return new Entry(
                 dn,
                 new LoginSource.User(id(found), name.toLowerCase(Locale.ROOT), groups),
                 ignored,
-                passwordVersion(found),
-                !values(found, LOCKED).isEmpty());
+                passwordState(found),
+                !values(found, LOCKED).isEmpty(),
+                isReader(found));
     }
 
-    private List<String> namesThatCount(LdapName group, GroupRoles roles, Consumer<Problem> ignored)
+    private boolean isReader(SearchResult entry) throws NamingException {
+        String reader = config.bindDn();
+        try {
+            return new LdapName(reader).equals(new LdapName(entry.getNameInNamespace()));
+        } catch (InvalidNameException notADn) {
+            String withoutDomain = reader.replaceAll(".*\\\\|@.*", "");
+            for (String attribute : BIND_NAMES) {
+                if (values(entry, attribute).stream()
+                        .anyMatch(name -> name.equalsIgnoreCase(reader) || name.equalsIgnoreCase(withoutDomain))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    private String groupSearchBase() {
+        return config.groupBase().isEmpty() ? config.base() : config.groupBase();
+    }
+
+    private List<SearchResult> groupsWith(String dn, String name) throws NamingException {
+        return config.groupFilter().isEmpty()
+                ? List.of()
+                : search(groupSearchBase(), config.groupFilter(), new String[0], 0, dn, name);
+    }
+
+    private static boolean isMapped(LdapName group, GroupRoles roles) {
+        return roles.names(leaf(group).getValue().toString()) || roles.names(group.toString());
+    }
+
+    private static boolean isImitation(LdapName group, GroupRoles roles) {
+        return roles.isImitatedBy(leaf(group).getValue().toString()) || roles.isImitatedBy(group.toString());
+    }
+
+    private static List<String> namesThatCount(
+            LdapName group, List<SearchResult> similar, GroupRoles roles, Consumer<Problem> ignored)
             throws NamingException {
         String name = leaf(group).getValue().toString();
-        if (!roles.names(name) && !roles.names(group.toString())) {
+        if (!isMapped(group, roles)) {
             return List.of(name);
         }
-        if (roles.isImitatedBy(name) || roles.isImitatedBy(group.toString())) {
+        if (isImitation(group, roles)) {
             return List.of();
         }
         Set<LdapName> namesakes = new TreeSet<>(Set.of(group));
-        for (SearchResult each : groupsNamedLike(group)) {
+        for (SearchResult each : similar) {
             LdapName other = normalized(each.getNameInNamespace());
             // The sign bit marks a security group.
             if (values(each, GROUP_TYPE).stream().anyMatch(type -> type.matches("\\d{1,9}"))) {
@@ -262,19 +348,43 @@ final class LdapConnection implements AutoCloseable {
                 : List.of(name, group.toString());
     }
 
+    /** Makes one search per domain, so that a login with many groups takes no more requests than a probe. */
+    private List<SearchResult> groupsNamedLike(List<LdapName> groups) throws NamingException {
+        Map<List<String>, Set<Rdn>> namesByBases = new HashMap<>();
+        for (LdapName group : groups) {
+            namesByBases
+                    .computeIfAbsent(basesOfNamesakes(group), any -> new TreeSet<>())
+                    .add(leaf(group));
+        }
+        List<SearchResult> found = new ArrayList<>();
+        for (Map.Entry<List<String>, Set<Rdn>> each : namesByBases.entrySet()) {
+            found.addAll(groupsNamed(each.getValue(), each.getKey()));
+        }
+        return found;
+    }
+
     /** Without a base for groups, {@code memberOf} may name any group of its domain. */
-    private List<SearchResult> groupsNamedLike(LdapName group) throws NamingException {
+    private List<String> basesOfNamesakes(LdapName group) {
         long domain = group.getRdns().stream()
                 .takeWhile(part -> part.getType().equalsIgnoreCase("dc"))
                 .count();
-        List<String> bases = config.groupBase().isEmpty()
+        return config.groupBase().isEmpty()
                 ? List.of(group.getPrefix((int) Math.max(1, domain)).toString(), config.base())
                 : List.of(config.groupBase());
-        String filter = "(&(" + leaf(group).getType() + "={0})" + IS_GROUP + ")";
+    }
+
+    /** Searches the first of the bases that is not hidden. */
+    private List<SearchResult> groupsNamed(Collection<Rdn> names, List<String> bases) throws NamingException {
+        StringBuilder anyName = new StringBuilder();
+        List<Object> arguments = new ArrayList<>();
+        for (Rdn name : names) {
+            anyName.append("(" + name.getType() + "={" + arguments.size() + "})");
+            arguments.add(name.getValue());
+        }
+        String filter = "(&(|" + anyName + ")" + IS_GROUP + ")";
         for (String base : bases) {
             try {
-                return search(
-                        base, filter, new String[] {GROUP_TYPE}, 0, leaf(group).getValue());
+                return search(base, filter, new String[] {GROUP_TYPE}, 0, arguments.toArray());
             } catch (NameNotFoundException | NoPermissionException | PartialResultException e) {
                 LOG.debug("groups are hidden from the account that searches: base={}", base, e);
             }
@@ -290,13 +400,17 @@ final class LdapConnection implements AutoCloseable {
         return new LdapName(new LdapName(dn).getRdns());
     }
 
-    private static String passwordVersion(SearchResult entry) throws NamingException {
+    private static PasswordMemory.Entry passwordState(SearchResult entry) throws NamingException {
         List<String> times = new ArrayList<>();
         for (String attribute : PASSWORD_TIMES) {
             times.addAll(values(entry, attribute));
         }
+        List<String> failures = values(entry, FAILED);
         // Where failed binds are noted in the entry, they may count as modifications.
-        return String.valueOf(times.isEmpty() && values(entry, FAILED).isEmpty() ? values(entry, MODIFIED) : times);
+        List<String> version = times.isEmpty() && failures.isEmpty() ? values(entry, MODIFIED) : times;
+        // Active Directory accepts the former password for a while, so its time is not exact.
+        boolean exact = !values(entry, CHANGED).isEmpty();
+        return new PasswordMemory.Entry(id(entry), version.toString(), exact, Set.copyOf(failures));
     }
 
     private static String id(SearchResult entry) throws NamingException {
@@ -315,12 +429,7 @@ final class LdapConnection implements AutoCloseable {
             if (password.isEmpty() || password.contains("\0")) {
                 throw new RefusedException("the password is empty or has a NUL character");
             }
-            try {
-                return bind(entry.dn(), password);
-            } catch (AuthenticationException | OperationNotSupportedException | InvalidAttributeValueException e) {
-                // The result codes 49, 53 and 19; some directories use the last two for disabled and locked accounts.
-                throw new RefusedException(e.getExplanation());
-            }
+            return bind(entry.dn(), password);
         });
     }
 

@@ -3,6 +3,8 @@ package io.registry.server.ldap;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
+import io.registry.server.auth.PasswordMemory;
+import io.registry.server.auth.PasswordMemory.Mark;
 import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.member.Problem;
 import io.registry.server.feature.Feature;
@@ -28,10 +30,12 @@ public final class LdapFeature implements Feature {
     private static final Param<String> PASSWORD = bounded(
             Param.text("password", "That user's password, to check it too.").untrimmed());
 
-    private static final PeerCall<WrongPasswords.Mark, WrongPasswords.Mark> WRONG_PASSWORD =
-            PeerCall.json("ldap.wrong-password", WrongPasswords.Mark.class, WrongPasswords.Mark.class);
+    private static final PeerCall<Mark, Mark> WRONG_PASSWORD =
+            PeerCall.json("ldap.wrong-password", Mark.class, Mark.class);
+    private static final PeerCall<Mark, Mark> RIGHT_PASSWORD =
+            PeerCall.json("ldap.right-password", Mark.class, Mark.class);
 
-    /** A member that misses the news costs the user one more failed bind. */
+    /** A member that misses the news costs the user one more failed bind, or keeps its pause. */
     private static final long TELL_MILLIS_MAX = 500;
 
     private record LdapReport(boolean ok, List<LdapConnection.Step> steps) {}
@@ -40,20 +44,28 @@ public final class LdapFeature implements Feature {
 
     /** {@code config} is null while LDAP is off. */
     public LdapFeature(NodeContext node, @Nullable LdapConfig config, ExternalLogins logins) {
-        WrongPasswords wrong = new WrongPasswords(
-                mark -> node.members()
-                        .askOthers(WRONG_PASSWORD, mark)
-                        .completeOnTimeout(List.of(), TELL_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .join(),
-                node.nanos());
-        node.members().handleAsync(WRONG_PASSWORD, mark -> {
-            wrong.add(mark);
-            return CompletableFuture.completedFuture(mark);
-        });
-        this.directory = config == null ? null : new Directory(config, logins.groupRoles(), wrong, node.nanos());
+        PasswordMemory memory = new PasswordMemory(
+                mark -> tell(node, WRONG_PASSWORD, mark), mark -> tell(node, RIGHT_PASSWORD, mark), node.nanos());
+        listen(node, WRONG_PASSWORD, memory::markWrong);
+        listen(node, RIGHT_PASSWORD, memory::markRight);
+        this.directory = config == null ? null : new Directory(config, logins.groupRoles(), memory, node.nanos());
         if (directory != null) {
             logins.add(directory);
         }
+    }
+
+    private static void tell(NodeContext node, PeerCall<Mark, Mark> call, Mark mark) {
+        node.members()
+                .askOthers(call, mark)
+                .completeOnTimeout(List.of(), TELL_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private static void listen(NodeContext node, PeerCall<Mark, Mark> call, Consumer<Mark> listener) {
+        node.members().handleAsync(call, mark -> {
+            listener.accept(mark);
+            return CompletableFuture.completedFuture(mark);
+        });
     }
 
     private static Param<String> bounded(Param<String> param) {

@@ -40,6 +40,7 @@ class ExternalRightsTest {
     private final Secrets secrets = new Secrets();
     private final Tokens tokens = new Tokens(store, List.of(), LIFE, now::get);
     private final List<String> audited = new ArrayList<>();
+    private final PasswordMemory memory = new PasswordMemory(mark -> {}, mark -> {}, () -> now.get() * 1_000_000);
     private Set<String> groups = Set.of("ops", "cn=ops,dc=org");
     private boolean down;
     private Path files;
@@ -67,13 +68,14 @@ class ExternalRightsTest {
         }
 
         @Override
-        public boolean takesPasswords() {
-            return true;
+        public PasswordMemory passwords() {
+            return memory;
         }
 
         @Override
         public LoginSource.User checkPassword(String login, String password) {
             probe();
+            memory.accepted(new PasswordMemory.Entry("1", "", false, Set.of()), password, false);
             return new LoginSource.User("1", login, groups);
         }
     };
@@ -172,6 +174,34 @@ class ExternalRightsTest {
         down = true;
         pass(1);
         assertThat(may(login, Rule.REGISTER)).isFalse();
+    }
+
+    @Test
+    void aLoginThatHasExpiredJustBeforeAnOutageGetsNoGraceFromARestart() {
+        Credentials login = logIn();
+        pass(60);
+        now.addAndGet(20_000);
+        watch.probe();
+        down = true;
+        pass(1);
+        start("ops");
+
+        assertThat(may(login, Rule.REGISTER)).isFalse();
+    }
+
+    @Test
+    void aLoginThatHasEndedAfterAnOutageDoesNotReturnIfTheNextProbeFails() {
+        Credentials login = logIn();
+        down = true;
+        pass(300);
+        down = false;
+        pass(1);
+        now.addAndGet(61_000);
+        boolean beforeTheProbe = may(login, Rule.REGISTER);
+        down = true;
+        watch.probe();
+
+        assertThat(may(login, Rule.REGISTER)).isEqualTo(beforeTheProbe);
     }
 
     @Test

@@ -353,6 +353,7 @@ class LoginsTest {
 
     /** Knows every name, with one password. */
     private final class CountingSource implements LoginSource {
+        private final PasswordMemory memory = new PasswordMemory(mark -> {}, mark -> {}, nanos::get);
         private String password = "directory";
         private boolean down;
         private int asked;
@@ -377,8 +378,8 @@ class LoginsTest {
         }
 
         @Override
-        public boolean takesPasswords() {
-            return true;
+        public PasswordMemory passwords() {
+            return memory;
         }
 
         @Override
@@ -387,9 +388,12 @@ class LoginsTest {
             if (down) {
                 throw new RegistryException(ErrorCode.NOT_READY, "down");
             }
+            PasswordMemory.Entry entry = new PasswordMemory.Entry(login, "", false, Set.of());
             if (!given.equals(password)) {
+                memory.refused(entry, given, true);
                 throw new RefusedException("wrong");
             }
+            memory.accepted(entry, given, false);
             return new LoginSource.User(login, login, Set.of());
         }
     }

@@ -13,16 +13,17 @@ import com.unboundid.ldap.protocol.ExtendedResponseProtocolOp;
 import com.unboundid.ldap.protocol.LDAPMessage;
 import com.unboundid.ldap.sdk.Control;
 import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.Modification;
 import com.unboundid.ldap.sdk.ModificationType;
 import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.SearchResultReference;
+import com.unboundid.ldap.sdk.SimpleBindRequest;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.LoginSource.RefusedException;
-import io.registry.server.settings.RegistryProperties;
-import io.registry.server.settings.Settings;
+import io.registry.server.auth.PasswordMemory;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
@@ -36,21 +37,16 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.core.env.AbstractEnvironment;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 
 /** The LDAP client against UnboundID's directory and against OpenLDAP. */
 @Tag("slow")
@@ -70,26 +66,11 @@ class DirectoryTest {
     }
 
     private static Directory client(String url, String... more) {
-        Map<String, Object> properties = new HashMap<>();
-        Stream.concat(
-                        Stream.of(
-                                "url=" + url,
-                                "base=" + BASE,
-                                "bind-dn=" + TestDirectory.READER,
-                                "bind-password=" + TestDirectory.READER_PASSWORD,
-                                "timeout=30s"),
-                        Stream.of(more))
-                .map(setting -> setting.split("=", 2))
-                .forEach(parts -> properties.put("registry.access.ldap." + parts[0], parts[1]));
-        ConfigurableEnvironment environment = new AbstractEnvironment() {};
-        environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
         return new Directory(
-                Objects.requireNonNull(RegistryProperties.read(Settings.of(environment))
-                        .access()
-                        .sources()
-                        .ldap()),
-                new GroupRoles(List.of()),
-                new WrongPasswords(mark -> {}, System::nanoTime),
+                LdapMembers.config(url, more),
+                new GroupRoles(
+                        List.of(new GroupRoles.Mapping("sales", "sellers"), new GroupRoles.Mapping("qa", "testers"))),
+                new PasswordMemory(mark -> {}, mark -> {}, System::nanoTime),
                 System::nanoTime);
     }
 
@@ -180,13 +161,113 @@ class DirectoryTest {
     }
 
     @Test
-    void probesDoNotRepeatAWrongPasswordOfTheAccountThatSearches() throws Exception {
-        try (TestDirectory directory = new TestDirectory()) {
-            Directory client = client(url(directory.port()), "bind-password=old");
+    void aReplicaThatRefusesTheAccountThatSearchesIsAskedOnceAndStopsNoOther() throws Exception {
+        try (TestDirectory late = new TestDirectory(
+                        config -> config.addAdditionalBindCredentials(TestDirectory.READER, "former"));
+                TestDirectory current = new TestDirectory();
+                CutProxy link = CutProxy.to(current.port())) {
+            current.person("alice");
+            Directory client = client(url(late.port()) + "," + url(link.port()));
+            link.cut();
+            assertThatThrownBy(client::probe).hasMessageContaining("error code 49");
             for (int i = 0; i < 5; i++) {
-                assertThatThrownBy(client::probe).hasMessageContaining("error code 49");
+                assertThatThrownBy(client::probe).hasMessageContaining("a successful ldap/test ends this pause");
             }
-            assertThat(directory.binds(TestDirectory.READER)).isOne();
+            link.restore();
+
+            assertThat(alice(client).login()).isEqualTo("alice");
+            assertThat(late.binds(TestDirectory.READER)).isOne();
+        }
+    }
+
+    @Test
+    void aProbeMakesTheRequestsOfALoginAndFailsWithIt() throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        try (TestDirectory directory =
+                new TestDirectory(config -> config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+                    @Override
+                    public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest bind) {
+                        requests.add("bind");
+                    }
+
+                    @Override
+                    public void processSearchRequest(InMemoryInterceptedSearchRequest search) {
+                        requests.add(search.getRequest().getScope() + " "
+                                + search.getRequest().getBaseDN());
+                    }
+                }))) {
+            String dn = directory.person("alice");
+            directory.add("cn=sales,ou=groups", "member", dn);
+            directory.add("cn=qa,ou=groups", "member", dn);
+            Directory client = client(url(directory.port()), "group-base=ou=groups," + BASE);
+            assertThat(alice(client).groups()).contains("sales", "qa");
+            List<String> ofLogin = List.copyOf(requests);
+            requests.clear();
+
+            client.probe();
+
+            assertThat(requests).hasSize(5).isEqualTo(ofLogin);
+
+            directory.server().modifyDN("ou=groups," + BASE, "ou=teams", true);
+            assertUnavailable(client, "groups: [LDAP: error code 32");
+            assertThatThrownBy(client::probe).hasMessageContaining("groups: [LDAP: error code 32");
+        }
+    }
+
+    @Test
+    void aProbeFailsIfEachAnswerIsInTimeButALoginIsNot() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        try (TestDirectory directory =
+                new TestDirectory(config -> config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+                    @Override
+                    public void processSearchRequest(InMemoryInterceptedSearchRequest search) {
+                        nanos.addAndGet(Duration.ofSeconds(20).toNanos());
+                    }
+                }))) {
+            directory.person("alice");
+            Directory client = new Directory(
+                    LdapMembers.config(url(directory.port())),
+                    new GroupRoles(List.of()),
+                    new PasswordMemory(mark -> {}, mark -> {}, nanos::get),
+                    nanos::get);
+
+            assertUnavailable(client, "timed out after 30000 ms");
+            assertThatThrownBy(client::probe).hasMessageContaining("timed out after 30000 ms");
+        }
+    }
+
+    @Test
+    void aUserWhoMakesTheirOwnLoginFailCausesNoOutage() throws Exception {
+        try (TestDirectory directory = new TestDirectory()) {
+            String dn = directory.person("alice");
+            Directory client = client(url(directory.port()));
+            alice(client);
+            directory.server().modify(dn, new Modification(ModificationType.ADD, "uid", "x".repeat(2 << 20)));
+            assertUnavailable(client, "more than 1 MB");
+
+            assertThat(client.probe()).isEmpty();
+        }
+    }
+
+    @Test
+    void guessesDoNotReachTheAccountThatSearchesUnderTheNamesOfActiveDirectory() throws Exception {
+        try (TestDirectory directory =
+                new TestDirectory(config -> config.addInMemoryOperationInterceptor(new InMemoryOperationInterceptor() {
+                    @Override
+                    public void processSimpleBindRequest(InMemoryInterceptedSimpleBindRequest bind) {
+                        if (!bind.getRequest().getBindDN().contains("=")) {
+                            bind.setRequest(new SimpleBindRequest(TestDirectory.READER, TestDirectory.READER_PASSWORD));
+                        }
+                    }
+                }))) {
+            String dn = directory.add(
+                    "cn=Registry", "uid", "svc", "sAMAccountName", "svc", "userPrincipalName", "registry@corp.test");
+            for (String name : List.of("CORP\\svc", "SVC@corp.test", "registry@corp.test")) {
+                Directory client = client(url(directory.port()), "bind-dn=" + name);
+                assertThatThrownBy(() -> client.checkPassword("svc", "guess"))
+                        .hasMessageContaining("the account that searches");
+            }
+            assertThat(directory.binds(dn)).isZero();
         }
     }
 

@@ -10,7 +10,6 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -200,6 +199,19 @@ class CompanyLoginTest {
         directory.server().modify(dn, new Modification(ModificationType.REPLACE, "userPassword", "hush-next"));
 
         assertAnswer(at.login("KAI", "hush-next"), 200, "");
+    }
+
+    @Test
+    void aSuccessfulTestEndsThePauseOfAPasswordOnAllMembers() throws Exception {
+        String dn = directory.add("uid=max,ou=people", "uid", "max", "pwdLastSet", "1");
+        assertAnswer(at.login("max", password("max")), 403, "");
+        directory.server().modify(dn, new Modification(ModificationType.ADD, "userPassword", password("max")));
+        SignIns other = new SignIns(cluster.node(1));
+        assertAnswer(other.login("Max", password("max")), 403, "");
+
+        assertAnswer(admin.post("/v3/auth/ldap/test", "username", "max", "password", password("max")), 200, "");
+
+        assertAnswer(other.login("max", password("max")), 200, "");
     }
 
     @Test
@@ -445,7 +457,11 @@ class CompanyLoginTest {
         JWK next = new ECKeyGenerator(Curve.P_256).keyID("next").generate();
         String rotated = TestProvider.sign(provider.claims("app", "dev"), next, JWSAlgorithm.ES256);
 
-        provider.replace("jwks", new JWKSet(next).toString());
+        // Keys that cannot be read, or that have the same id and another curve, must not hide the new one.
+        JWK unsuitable = new ECKeyGenerator(Curve.P_384).keyID("next").generate();
+        provider.replace("jwks", """
+                {"keys": [{"kty": "EC", "crv": "BP-256", "use": "enc", "x": "AQ", "y": "AQ"}, {"kty": "RSA"}, null, 1, %s, %s]}
+                """.formatted(unsuitable.toPublicJWK(), next.toPublicJWK()));
 
         // No other test makes this member load keys, so it is not in the pause after a load.
         assertThat(new SignIns(cluster.node(1)).register(rotated).resultCode()).isEqualTo(200);
