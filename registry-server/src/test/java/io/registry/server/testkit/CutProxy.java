@@ -235,6 +235,10 @@ public final class CutProxy implements AutoCloseable {
                     throw new IOException(e);
                 }
             }
+            // A cut wakes this thread before it closes the sockets.
+            if (state == State.CUT) {
+                throw new IOException("cut");
+            }
         }
     }
 
