@@ -6,9 +6,13 @@ import io.registry.server.core.model.account.Account;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +70,13 @@ public final class PasswordMemory {
     record Verdict(@Nullable Account account, String reason, long givenNanos, long loginEndMillis) {}
 
     /** The last password that was accepted for an account, and the account as it was before the last bind with it. */
-    private record Right(String digest, Entry entry, boolean refusedSince) {}
+    private record Right(String digest, Entry entry, boolean refusedSince) {
+        static final Right NONE = new Right("", new Entry("", "", false, Set.of()), true);
+
+        Right unlessReplaced(Entry now) {
+            return now.exact() && !now.version().equals(entry.version()) ? NONE : this;
+        }
+    }
 
     private final String salt = HexFormat.of().formatHex(new Secrets().bytes(16));
     private final Consumer<Mark> tellWrong;
@@ -79,7 +89,10 @@ public final class PasswordMemory {
     /** The last verdict that has accepted any spelling of a name. */
     private final VerifiedCache<String, Verdict> acceptedByName = new VerifiedCache<>(CACHED_MAX);
 
+    /** Only {@link #update} uses it, under the lock, because even a read could bring an earlier value back. */
     private final VerifiedCache<String, Right> rightById = new VerifiedCache<>(CACHED_MAX);
+
+    private final Lock lock = new ReentrantLock();
     private final VerifiedCache<Mark, Long> wrongNanos = new VerifiedCache<>(CACHED_MAX);
 
     /** The consumers pass a mark to {@link #markWrong} and {@link #markRight} on the other members. */
@@ -90,38 +103,25 @@ public final class PasswordMemory {
     }
 
     /** Precedes a bind, and throws if that could help to lock the account. */
-    public synchronized void beforeBind(Entry entry, String password) throws RefusedException {
-        dropIfReplaced(entry);
-        Right right = rightOne(entry.id(), password);
-        boolean harmless =
-                right != null && entry.exact() && right.entry().failures().containsAll(entry.failures());
+    public void beforeBind(Entry entry, String password) throws RefusedException {
+        String digest = digest(password);
+        Right right = update(entry.id(), last -> last.unlessReplaced(entry));
+        boolean harmless = right.digest().equals(digest)
+                && entry.exact()
+                && right.entry().failures().containsAll(entry.failures());
         if (!harmless && isWrong(Mark.of(entry, password))) {
-            if (right != null) {
-                rightById.put(entry.id(), new Right(right.digest(), right.entry(), true));
-            }
+            update(entry.id(), last -> last.digest().equals(digest) ? new Right(digest, last.entry(), true) : last);
             throw new RefusedException("the directory has refused this password within the last hour, so it was not"
                     + " sent again; if it is right by now, a successful ldap/test ends this pause");
-        }
-    }
-
-    private void dropIfReplaced(Entry entry) {
-        Right right = rightById.get(entry.id());
-        if (right != null
-                && entry.exact()
-                && !entry.version().equals(right.entry().version())) {
-            rightById.remove(entry.id());
         }
     }
 
     /** Records a successful bind. That of an administrator's {@code test} also ends a pause that only others know of. */
     public void accepted(Entry entry, String password, boolean test) {
         Mark mark = Mark.of(entry, password);
-        boolean wasWrong;
-        synchronized (this) {
-            rightById.put(entry.id(), new Right(digest(password), entry, false));
-            wasWrong = isWrong(mark);
-            markRight(mark);
-        }
+        update(entry.id(), last -> new Right(digest(password), entry, false));
+        boolean wasWrong = isWrong(mark);
+        markRight(mark);
         if (wasWrong || test) {
             tellRight.accept(mark);
         }
@@ -129,13 +129,11 @@ public final class PasswordMemory {
 
     /** Records a refused bind. It is not {@code wrong} if the directory has shown another cause, such as a lock. */
     public void refused(Entry entry, String password, boolean wrong) {
-        synchronized (this) {
-            dropIfReplaced(entry);
-            Right right = rightOne(entry.id(), password);
-            if (right != null) {
-                rightById.put(entry.id(), new Right(right.digest(), entry, true));
-            }
-        }
+        String digest = digest(password);
+        update(entry.id(), last -> {
+            Right right = last.unlessReplaced(entry);
+            return right.digest().equals(digest) ? new Right(digest, entry, true) : right;
+        });
         if (wrong) {
             Mark mark = Mark.of(entry, password);
             markWrong(mark);
@@ -143,11 +141,11 @@ public final class PasswordMemory {
         }
     }
 
-    public synchronized void markWrong(Mark mark) {
+    public void markWrong(Mark mark) {
         wrongNanos.put(mark, nanos.getAsLong());
     }
 
-    public synchronized void markRight(Mark mark) {
+    public void markRight(Mark mark) {
         wrongNanos.remove(mark);
     }
 
@@ -156,9 +154,18 @@ public final class PasswordMemory {
         return since != null && nanos.getAsLong() - since < WRONG_FOR.toNanos();
     }
 
-    private synchronized @Nullable Right rightOne(String id, String password) {
-        Right right = rightById.get(id);
-        return right != null && right.digest().equals(digest(password)) ? right : null;
+    private Right update(String id, UnaryOperator<Right> change) {
+        lock.lock();
+        try {
+            Right before = Objects.requireNonNullElse(rightById.get(id), Right.NONE);
+            Right after = change.apply(before);
+            if (!after.equals(before)) {
+                rightById.put(id, after);
+            }
+            return after;
+        } finally {
+            lock.unlock();
+        }
     }
 
     private String digest(String password) {
@@ -192,7 +199,7 @@ public final class PasswordMemory {
     /** Returns whether nothing that the directory has said since speaks against a password that it has accepted. */
     boolean isStillRight(Account account, String password) {
         Account.External external = account.external();
-        Right right = external == null ? null : rightOne(external.id(), password);
-        return right != null && !right.refusedSince();
+        Right right = external == null ? Right.NONE : update(external.id(), last -> last);
+        return !right.refusedSince() && right.digest().equals(digest(password));
     }
 }

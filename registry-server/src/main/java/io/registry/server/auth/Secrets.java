@@ -23,7 +23,7 @@ public final class Secrets {
     private final SecureRandom random = new SecureRandom();
 
     /** Returns a password of some 137 bits. */
-    String password() {
+    public String password() {
         return random.ints(PASSWORD_LENGTH, 0, LETTERS.length())
                 .mapToObj(at -> LETTERS.substring(at, at + 1))
                 .collect(java.util.stream.Collectors.joining());

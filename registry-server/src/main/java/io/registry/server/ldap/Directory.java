@@ -7,6 +7,7 @@ import io.registry.client.tls.TlsFiles;
 import io.registry.server.auth.GroupRoles;
 import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.PasswordMemory;
+import io.registry.server.auth.Secrets;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import io.registry.server.core.member.Problem;
 import io.registry.server.ldap.LdapConnection.Step;
@@ -63,6 +64,7 @@ final class Directory implements LoginSource {
     private final LdapConfig config;
     private final GroupRoles roles;
     private final PasswordMemory memory;
+    private final Secrets secrets = new Secrets();
 
     /** When a login has last met each group that is mapped but does not count. */
     private final Map<Problem, Long> ignoredNanos = new ConcurrentHashMap<>();
@@ -189,7 +191,7 @@ final class Directory implements LoginSource {
     public String probe() throws IOException {
         try {
             return askInTurn(connection -> {
-                connection.findNobody(roles);
+                connection.findNobody(secrets.password(), roles);
                 // This stands for the bind of the user.
                 if (config.bindDn().isEmpty()) {
                     connection.readBase();

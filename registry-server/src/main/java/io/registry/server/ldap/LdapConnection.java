@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -211,11 +210,10 @@ final class LdapConnection implements AutoCloseable {
     }
 
     /**
-     * Makes the searches of {@link #find} for a user and a group that do not exist. With real ones, whoever can make an
+     * Makes the searches of {@link #find} for a user and a group with a random name. With real ones, whoever can make an
      * entry large or slow could feign an outage.
      */
-    void findNobody(GroupRoles roles) throws IOException, RefusedException {
-        String name = UUID.randomUUID().toString();
+    void findNobody(String name, GroupRoles roles) throws IOException, RefusedException {
         step("user", () -> matches(name), found -> "");
         step(
                 "groups",
