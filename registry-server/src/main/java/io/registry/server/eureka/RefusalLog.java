@@ -4,8 +4,8 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.http.HttpCall;
 import io.registry.server.net.RateLimitedLog;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,7 @@ final class RefusalLog {
     private static final int REASON_MAX = 600;
 
     private final RateLimitedLog period;
-    private final Set<String> logged = new HashSet<>();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     RefusalLog(LongSupplier nanos) {
         this.period = new RateLimitedLog(nanos);
@@ -42,8 +42,8 @@ final class RefusalLog {
         }
     }
 
-    /** Admits one line for each application in a period. */
-    synchronized boolean admits(String application) {
+    /** Admits one line for each application in a period. Concurrent calls can exceed the limit by their number. */
+    boolean admits(String application) {
         if (period.tryAcquire()) {
             logged.clear();
         }
