@@ -38,6 +38,11 @@ public record ConfigClient(RemoteServer server, int pageSize) {
     /** @param tenant the namespace as that server spells it */
     public record Listed(ConfigKey key, String tenant, boolean present, String md5, String type, String application) {}
 
+    /** Nacos 3 stores each version of an MCP server as such an entry, beside others for its versions and tools. */
+    public static boolean isMcpServer(ConfigKey key) {
+        return key.group().equals("mcp-server") && key.dataId().endsWith("-mcp-server.json");
+    }
+
     /** Before Nacos 3, {@code public} is another namespace than the default one. Its entries come last. */
     public List<Listed> list(String namespace) throws RemoteException, InterruptedException {
         List<Listed> rows = new ArrayList<>(rows(tenant(namespace), "accurate"));
@@ -126,6 +131,19 @@ public record ConfigClient(RemoteServer server, int pageSize) {
         return server.call(about("GET", path, entry).with("nid", id));
     }
 
+    /** Like {@link #version}, but returns null if it has expired since it was listed. */
+    public @Nullable JsonNode findVersion(Listed entry, long id) throws RemoteException, InterruptedException {
+        try {
+            JsonNode version = version(entry, id);
+            return Json.text(version, "content").isBlank() ? null : version;
+        } catch (RemoteException e) {
+            if (!server.speaksV3() || e.status() != 400) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
     /** {@code fields} are named as in v3. Here and below, {@code md5} is that of the replaced text, or null for none. */
     public Call publication(Listed entry, Map<String, String> fields, @Nullable String md5) {
         Map<String, String> params = new HashMap<>(fields);
@@ -136,6 +154,17 @@ public record ConfigClient(RemoteServer server, int pageSize) {
             params.put("clearAppName", "true");
         }
         return ifUnchanged(about("POST", path(), entry).with(params), md5);
+    }
+
+    /** Fails if a server of this project would refuse such a publication, or so many new entries. Nacos cannot tell. */
+    public void check(Listed entry, Map<String, String> fields, int newEntries)
+            throws RemoteException, InterruptedException {
+        if (!isNacos()) {
+            server.call(about("POST", V3 + "/check", entry)
+                    .with(fields)
+                    .with("newEntries", newEntries)
+                    .asRead());
+        }
     }
 
     public Call removal(Listed entry, String md5) {

@@ -1043,6 +1043,32 @@ class TransferTest {
     }
 
     @Test
+    void aDryRunNamesTheEntriesAndInstancesThatTheTargetWouldRefuse() throws IOException {
+        String page = "{\"totalCount\":1,\"pageItems\":[%s]}";
+        String entry = "{\"tenant\":\"refused\",\"group\":\"G\",\"dataId\":\"订单\",\"content\":\"text\"}";
+        try (Stub nacos = openNacos(Map.of(
+                "show=all",
+                entry,
+                "beta=true",
+                "{\"code\":200,\"data\":null}",
+                "group=&tenant=refused",
+                page.formatted(entry),
+                "catalog/services?",
+                page.formatted("{\"groupName\":\"G\",\"name\":\"db\"}"),
+                "catalog/service?",
+                "{\"service\":{\"groupName\":\"G\"},\"clusters\":[{\"name\":\"east_1\"}]}",
+                "catalog/instances?",
+                page.formatted("{\"ip\":\"127.0.5.1\",\"port\":80,\"clusterName\":\"east_1\",\"ephemeral\":false}")))) {
+            for (String options : List.of("--dry-run", "")) {
+                assertThat(importing(nacos.address(), here.address(), "refused", options)
+                                .ends(1))
+                        .containsPattern("not taken: entry refused/G/.*'dataId' is illegal")
+                        .containsPattern("not taken: instance refused/G/db 127.0.5.1:80: .*east_1");
+            }
+        }
+    }
+
+    @Test
     void aFailingQueryForBetaReleasesIsNotedAndCountsAsNone() throws IOException {
         String entry = "{\"tenant\":\"embedded\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"text\"}";
         String list = "{\"totalCount\":1,\"pageItems\":[" + entry + "]}";

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ record Entries(
         ConfigClient source, ConfigClient target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
+
+    private static final String MCP_SERVERS = "the source has MCP servers, in the group mcp-server; their entries are"
+            + " copied, but this server does not serve them, so their clients cannot move";
 
     private static final int SHARP_DROP_MIN = 3;
 
@@ -48,10 +52,11 @@ record Entries(
                         () -> releases.put(namespace, new Releases(this, namespace)));
             }
         }
+        AtomicInteger planned = new AtomicInteger();
         pass.each(Item.Kind.ENTRY, pairs, Workers.THREADS, pair -> {
             ConfigKey key = pair.theirs().key();
             Item item = EntryCopy.item(key);
-            pass.attempt(item, () -> settle(pass, item, pair));
+            pass.attempt(item, () -> settle(pass, item, pair, planned));
             Releases ofNamespace = releases.get(key.namespace());
             if (ofNamespace != null) {
                 ofNamespace.settle(pass, pair.theirs(), pair.ours() == null ? target.place(key) : pair.ours());
@@ -111,7 +116,9 @@ record Entries(
         }
     }
 
-    private void settle(Pass pass, Item item, Pair pair) throws IOException, InterruptedException {
+    /** {@code planned} counts the entries that a dry run would create. */
+    private void settle(Pass pass, Item item, Pair pair, AtomicInteger planned)
+            throws IOException, InterruptedException {
         ConfigKey key = pair.theirs().key();
         EntryCopy wanted = EntryCopy.read(source, pair.theirs());
         if (wanted == null) {
@@ -120,7 +127,19 @@ record Entries(
         }
         Listed place = pair.ours() == null ? target.place(key) : pair.ours();
         EntryCopy present = pair.ours() == null ? null : EntryCopy.read(target, place);
-        pass.settle(item, EntryCopy.values(wanted), EntryCopy.values(present), () -> {
+        Pass.Step check = () -> {
+            int added = present == null ? 1 : 0;
+            try {
+                target.check(place, wanted.fields(), added * planned.addAndGet(added));
+            } catch (RemoteException e) {
+                planned.addAndGet(-added);
+                throw e;
+            }
+        };
+        if (ConfigClient.isMcpServer(key) && options.imports()) {
+            pass.note(MCP_SERVERS);
+        }
+        pass.settle(item, EntryCopy.values(wanted), EntryCopy.values(present), check, () -> {
             if (options.history() && present == null) {
                 new History(source, target).create(pass, pair.theirs(), wanted);
             } else {

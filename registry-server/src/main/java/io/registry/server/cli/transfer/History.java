@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Creates an entry together with its history. */
@@ -38,7 +37,7 @@ record History(ConfigClient source, ConfigClient target) {
                 .toList();
         long bytes = 0;
         for (Entry row : rows) {
-            JsonNode version = versions.size() < VERSIONS_MAX ? read(listed, row) : null;
+            JsonNode version = versions.size() < VERSIONS_MAX ? source.findVersion(listed, row.id()) : null;
             String text = version == null ? null : StoredText.of(version);
             bytes += text == null ? 0 : text.getBytes(StandardCharsets.UTF_8).length;
             if (version == null || text == null || bytes > BYTES_MAX) {
@@ -51,19 +50,6 @@ record History(ConfigClient source, ConfigClient target) {
         target.server()
                 .call(target.about("POST", "v3/admin/cs/history/import", listed.key())
                         .withJson(Map.of("entry", entry.fields(), "versions", versions)));
-    }
-
-    /** Returns null if the row has expired since it was listed. */
-    private @Nullable JsonNode read(Listed listed, Entry row) throws RemoteException, InterruptedException {
-        try {
-            JsonNode version = source.version(listed, row.id());
-            return Json.text(version, "content").isBlank() ? null : version;
-        } catch (RemoteException e) {
-            if (!source.server().speaksV3() || e.status() != 400) {
-                throw e;
-            }
-            return null;
-        }
     }
 
     private static Map<String, Object> change(JsonNode version, EntryCopy present) throws RemoteException {

@@ -1,5 +1,6 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.api.error.RegistryException;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -106,15 +107,22 @@ final class Pass {
     /** {@code present} is null if the target lacks the item. */
     boolean settle(Item item, Map<String, String> wanted, @Nullable Map<String, String> present, Step write)
             throws IOException, InterruptedException {
-        return settle(item, Values.of(wanted), Values.of(present), write);
+        return settle(item, wanted, present, () -> {}, write);
+    }
+
+    boolean settle(Item item, Map<String, String> wanted, @Nullable Map<String, String> present, Step check, Step write)
+            throws IOException, InterruptedException {
+        return settle(item, Values.of(wanted), Values.of(present), check, write);
     }
 
     /**
      * Compares an item of the source, and writes it if its {@link Change} is to be copied.
      *
+     * @param check runs in place of the write in a dry run, and fails if the target would refuse that
      * @return whether the target has the item now, or would if this pass wrote
      */
-    boolean settle(Item item, Values wanted, Values present, Step write) throws IOException, InterruptedException {
+    boolean settle(Item item, Values wanted, Values present, Step check, Step write)
+            throws IOException, InterruptedException {
         Change change = marks.change(item, wanted, present);
         // The mark of an override allows its withdrawal, so an operator's own must not get one.
         boolean markedOnlyIfWritten = item.kind() == Item.Kind.DISABLED;
@@ -140,7 +148,7 @@ final class Pass {
         }
         if (!writes) {
             outcomes.put(item, new Outcome(absent ? State.TO_CREATE : State.TO_REPLACE, reason));
-            return true;
+            return !options.dryRun() || passes(item, check);
         }
         outcomes.put(item, new Outcome(absent ? State.CREATED : State.REPLACED, reason));
         return attempt(item, () -> {
@@ -150,6 +158,15 @@ final class Pass {
                 marks.save();
             }
         });
+    }
+
+    private boolean passes(Item item, Step check) throws IOException, InterruptedException {
+        try {
+            return attempt(item, check);
+        } catch (RegistryException e) {
+            leave(item, "the target would refuse it: " + e.getMessage());
+            return false;
+        }
     }
 
     /** Removes what an earlier run wrote. */

@@ -16,6 +16,7 @@ import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,12 +87,24 @@ record ReleaseApi(ConfigClient entries) {
 
     /** Returns the names of the tagged texts that Nacos's history shows for an entry, also of stopped ones. */
     List<String> tags(Listed entry) throws RemoteException, InterruptedException {
-        return !namesTags()
-                ? List.of()
-                : entries.versions(entry).stream()
-                        .map(row -> row.field("grayName"))
-                        .filter(name -> name.startsWith(GrayRule.TAG_PREFIX))
-                        .toList();
+        List<String> names = new ArrayList<>();
+        for (Entry row : namesTags() ? entries.versions(entry) : List.<Entry>of()) {
+            String name = releaseOf(entry, row);
+            if (name.startsWith(GrayRule.TAG_PREFIX)) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    /** Nacos 3 names the release of a version only in its details. */
+    private String releaseOf(Listed entry, Entry row) throws RemoteException, InterruptedException {
+        String listed = row.field("grayName");
+        if (!listed.isEmpty() || !row.field("publishType").equals("gray")) {
+            return listed;
+        }
+        JsonNode details = entries.findVersion(entry, row.id());
+        return details == null ? "" : Json.text(details, "grayName");
     }
 
     /** Returns a release with its text, or null. */
@@ -163,6 +176,12 @@ record ReleaseApi(ConfigClient entries) {
         } catch (RegistryException e) {
             throw RemoteException.unusable(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Fails if this side would refuse the name or the text, as far as it can tell without a write. */
+    void check(Listed place, Release release) throws RemoteException, InterruptedException {
+        String text = Objects.requireNonNull(release.text());
+        entries.check(place, Map.of("content", text, "encryptedDataKey", release.dataKey()), 0);
     }
 
     /**

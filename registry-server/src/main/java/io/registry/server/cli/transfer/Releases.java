@@ -97,6 +97,7 @@ final class Releases {
                     item,
                     wanted.values(),
                     present == null ? Values.ABSENT : present.values(),
+                    () -> target.check(to, withText(from, wanted)),
                     () -> target.write(to, withText(from, wanted), present));
         } else if (present != null) {
             stopOrName(pass, item, present, from, to);

@@ -1,5 +1,6 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.cli.shell.Workers;
@@ -168,7 +169,12 @@ final class Services {
                 .with("ephemeral", ephemeral);
         boolean unset = ours == null
                 || fields(ours).equals(PLAIN_SERVICE) && !wanted.equals(PLAIN_SERVICE) && !pass.isMarked(item);
-        return pass.settle(item, wanted, ours == null || unset ? null : fields(ours), () -> send(write));
+        return pass.settle(
+                item,
+                wanted,
+                ours == null || unset ? null : fields(ours),
+                () -> Names.checkService(theirs.key()),
+                () -> send(write));
     }
 
     private void settleClusters(Service theirs, @Nullable Service ours) throws IOException, InterruptedException {
@@ -187,7 +193,11 @@ final class Services {
                     .with("clusterName", each.getKey())
                     .with(wanted);
             boolean unset = ours == null || present.equals(PLAIN_CLUSTER) && !pass.isMarked(item);
-            pass.settle(item, wanted, unset ? null : present, () -> send(write));
+            Pass.Step check = () -> {
+                Names.checkService(theirs.key());
+                Names.checkCluster(each.getKey());
+            };
+            pass.settle(item, wanted, unset ? null : present, check, () -> send(write));
             if (checks(each.getValue(), "MYSQL")) {
                 pass.note(item + " has a MYSQL check, which never runs here; give it a TCP check");
             }
@@ -220,6 +230,11 @@ final class Services {
                 item(Item.Kind.INSTANCE, key, theirs.address()),
                 wanted,
                 ours == null ? null : fields(ours, withHealth),
+                () -> {
+                    Names.checkService(key);
+                    Names.checkAddress(theirs.ip());
+                    Names.checkInstance(theirs.weight(), theirs.cluster(), theirs.metadata());
+                },
                 () -> {
                     // Removing the override is then enough to enable it.
                     send(call("POST", "instance", key, theirs)

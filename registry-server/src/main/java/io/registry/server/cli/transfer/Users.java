@@ -1,8 +1,12 @@
 package io.registry.server.cli.transfer;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccountChecks;
+import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.auth.Glob;
+import io.registry.server.auth.Passwords;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.remote.Call;
@@ -42,9 +46,10 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         Set<String> taken = ConcurrentHashMap.newKeySet();
         taken.add(Account.ADMINISTRATOR);
         Set<String> foreign = new HashSet<>();
+        Set<String> given = ConcurrentHashMap.newKeySet();
         if (pass.attempt(new Item(Item.Kind.LIST, "users, and so their roles"), () -> settleUsers(taken))
-                && pass.attempt(new Item(Item.Kind.LIST, "roles"), () -> settleRoles(taken, foreign))) {
-            pass.attempt(new Item(Item.Kind.LIST, "permissions"), () -> settlePermissions(foreign));
+                && pass.attempt(new Item(Item.Kind.LIST, "roles"), () -> settleRoles(taken, foreign, given))) {
+            pass.attempt(new Item(Item.Kind.LIST, "permissions"), () -> settlePermissions(foreign, given));
         }
     }
 
@@ -66,6 +71,7 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         if (theirs.remove(Account.ADMINISTRATOR) != null) {
             pass.note("the administrator " + Account.ADMINISTRATOR + " keeps the password that it has at the target");
         }
+        Passwords passwords = new BcryptPasswords(2 * USER_THREADS, BcryptPasswords.COST);
         pass.each(Item.Kind.USER, theirs.entrySet(), USER_THREADS, user -> {
             String name = user.getKey();
             String present = ours.get(name);
@@ -84,6 +90,11 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                     new Item(Item.Kind.USER, name),
                     Map.of("password", user.getValue()),
                     present == null ? null : Map.of("password", present),
+                    () -> {
+                        if (!user.getValue().equals(NO_PASSWORD)) {
+                            AccountChecks.checkImportedUser(name, user.getValue(), passwords);
+                        }
+                    },
                     () -> target.call(write))) {
                 taken.add(name);
             }
@@ -122,8 +133,10 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
      * A user of the same name with another password may be another person, and gets no role.
      *
      * @param foreign receives the roles that others have at the target: joining them would give both groups more rights
+     * @param given receives the roles that this pass gives to a user, or would
      */
-    private void settleRoles(Set<String> taken, Set<String> foreign) throws IOException, InterruptedException {
+    private void settleRoles(Set<String> taken, Set<String> foreign, Set<String> given)
+            throws IOException, InterruptedException {
         List<String> fields = List.of("role", "username");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "role", fields));
         Set<Map<String, String>> theirs = new HashSet<>();
@@ -145,14 +158,15 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         }
         pass.each(Item.Kind.ROLE, theirs, Workers.THREADS, row -> {
             Item item = new Item(Item.Kind.ROLE, role(row));
+            String role = row.getOrDefault("role", "");
             if (ours.contains(row)) {
                 pass.settle(item, row, row, () -> {});
             } else if (!taken.contains(row.getOrDefault("username", ""))) {
                 pass.leave(item, "its user was not taken");
-            } else if (foreign.contains(row.getOrDefault("role", ""))) {
+            } else if (foreign.contains(role)) {
                 pass.leave(item, FOREIGN);
-            } else {
-                pass.settle(item, row, null, () -> grant(row));
+            } else if (pass.settle(item, row, null, () -> AccountOperator.checkName("role", role), () -> grant(row))) {
+                given.add(role);
             }
         });
         ours.remove(builtIn);
@@ -172,10 +186,12 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         return row.get("role") + " of " + row.get("username");
     }
 
-    private void settlePermissions(Set<String> foreign) throws IOException, InterruptedException {
+    private void settlePermissions(Set<String> foreign, Set<String> given) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "resource", "action");
         Set<Map<String, String>> ours = new HashSet<>(rows(target, "permission", fields));
         Set<Map<String, String>> theirs = new HashSet<>(rows(source, "permission", fields));
+        Set<String> roles = new HashSet<>(given);
+        target.call(Call.get("v3/auth/role/search")).forEach(role -> roles.add(role.asString("")));
         pass.each(Item.Kind.PERMISSION, theirs, Workers.THREADS, row -> {
             Item item = new Item(Item.Kind.PERMISSION, permission(row));
             noteOtherMeaning(item, row.getOrDefault("resource", ""));
@@ -188,10 +204,18 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
                         item,
                         row,
                         null,
+                        () -> checkPermission(row, roles),
                         () -> target.call(Call.of("POST", "v3/auth/permission").with(row)));
             }
         });
         nameOthers(Item.Kind.PERMISSION, ours, theirs, Users::permission);
+    }
+
+    private static void checkPermission(Map<String, String> row, Set<String> roles) throws RemoteException {
+        AccountChecks.checkPermission(row.getOrDefault("resource", ""), row.getOrDefault("action", ""));
+        if (!roles.contains(row.getOrDefault("role", ""))) {
+            throw RemoteException.unusable("the target would lack its role, since no user with that role is taken");
+        }
     }
 
     private static String permission(Map<String, String> row) {

@@ -1,0 +1,36 @@
+package io.registry.server.auth;
+
+import io.registry.server.core.model.account.Account;
+import java.util.regex.Pattern;
+
+/**
+ * The rules for imported users and for permissions that do not depend on stored data, so that a dry run can apply them too.
+ *
+ * <p><b>Errors</b>: {@code RegistryException} with {@code INVALID_PARAMETER}.
+ */
+public final class AccountChecks {
+
+    /** Each step of the cost doubles the time of a login, which anybody can make the server try. Nacos uses 10. */
+    private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-2])\\$[./A-Za-z0-9]{53}");
+
+    private AccountChecks() {}
+
+    /** Computes a hash, so it must not run on the loop. */
+    public static void checkImportedUser(String name, String hash, Passwords passwords) {
+        AccountOperator.checkName("username", name);
+        if (name.equals(Account.ADMINISTRATOR)) {
+            throw AccountOperator.invalid("username: " + name + " (expected: another user than the administrator)");
+        }
+        if (!BCRYPT.matcher(hash).matches()) {
+            throw AccountOperator.invalid("passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)");
+        }
+        if (passwords.matches(Account.ADMINISTRATOR, hash)) {
+            throw AccountOperator.invalid(
+                    "passwordHash: that of a well-known default (expected: that of another password)");
+        }
+    }
+
+    public static void checkPermission(String resource, String action) {
+        var unused = PermissionPattern.of(resource, action);
+    }
+}
