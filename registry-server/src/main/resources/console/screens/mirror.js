@@ -22,6 +22,9 @@ import {
 
 const SIDES = /** @type {const} */ (['here', 'both', 'there']);
 
+/** What a verdict leaves out even if all is well. These alone stay folded. */
+const STANDING = ['publishers', 'readers', 'http-readers', 'uncreated-namespaces', 'other-data'];
+
 /** @type {Record<string, Tone>} */
 const TONES = {
   equal: 'good',
@@ -56,7 +59,8 @@ function lead(report) {
 function content({move, switchOff, settings, links, comparison}) {
   if (!comparison) return notice('plain', term('obstacle', move.reasons[0]?.reason));
   const {comparedMillis, error} = comparison;
-  const cause = error ?? links.find(link => link.error)?.error;
+  // A link that is denied says what the mirror's user lacks.
+  const cause = links.find(link => link.denied)?.error ?? error ?? links.find(link => link.error)?.error;
   const age = error && comparedMillis ? t('comparedAt', time(comparedMillis)) : '';
   const trouble = cause ? notice('warn', html`<span lang="en">${cause}</span><span>${age}</span>`) : nothing;
   const connections = card(t('connections'), linkTable(links));
@@ -100,7 +104,12 @@ const tile = (tone, picture, title, body) =>
 /** @param {Verdict} verdict @param {Comparison} comparison */
 const caveats = ({warnings, notCompared}, comparison) => [
   warnings?.length ? [html`<h3>${t('checkFirst')}</h3>`, obstacles(warnings, comparison)] : nothing,
-  notCompared?.length ? [html`<h3>${t('notCompared')}</h3>`, obstacles(notCompared, comparison)] : nothing,
+  notCompared?.length
+    ? html`<details ?open=${notCompared.some(({reason}) => !STANDING.includes(reason))}>
+        <summary>${t('notCompared')}</summary>
+        ${obstacles(notCompared, comparison)}
+      </details>`
+    : nothing,
 ];
 
 /** An obstacle that is a state of services leads to them. @param {Obstacle[]} reasons @param {Comparison} comparison */

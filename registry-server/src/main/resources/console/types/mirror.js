@@ -4,7 +4,7 @@
 /**
  * @typedef {{reason: string, count: number, text: string, examples?: string[]}} Obstacle
  * @typedef {{safe: boolean, reasons: Obstacle[], warnings?: Obstacle[], notCompared?: Obstacle[]}} Verdict
- * @typedef {{member: string, state: string, sinceMillis?: number, server?: string, error?: string,
+ * @typedef {{member: string, state: string, sinceMillis?: number, server?: string, error?: string, denied: boolean,
  *   importedInstances: number, exportedInstances: number, retainedInstances: number,
  *   retainedUntilMillis?: number}} MemberLink
  * @typedef {{ip: string, port: number, clusterName: string, state: string, reason: string, message?: string,

@@ -17,7 +17,7 @@ export default {
   offForGood: 'If it is switched off for good, remove the setting registry.mirror.servers.',
   'obstacle.no-mirror': 'No mirror is set. The setting registry.mirror.servers starts one.',
   'obstacle.not-mirrored': 'This namespace is not mirrored.',
-  'obstacle.no-namespace': 'This namespace is not listed on the other side, and has no services here.',
+  'obstacle.no-namespace': 'This namespace is not listed on the other side, and is not used here.',
   'obstacle.some-namespaces': 'Only some namespaces are compared. Choose one to see whether it has moved',
   'obstacle.rechecking': 'Services being read once more: {0}',
   'obstacle.cut': 'Members without a connection: {0}',
@@ -39,6 +39,10 @@ export default {
   'obstacle.entries-deleted-there': 'Imported entries that were deleted there: {0}. Delete them here too.',
   'obstacle.entries-conflicting': 'Entries with conflicting texts: {0}. Publish the right one on both.',
   'obstacle.persistent-differing': 'Persistent instances whose values differ: {0}.',
+  'obstacle.clients-there': 'Clients that are still connected there: {0}',
+  'obstacle.clients-unread': 'Nodes there that did not answer when asked for their clients: {0}.',
+  'obstacle.entries-mcp':
+    'Versions of MCP servers there: {0}. This server does not serve them, so their clients cannot move.',
   'obstacle.entries-changed-here':
     'Entries that were created, edited or deleted only here: {0}. Readers there do not see that.',
   'obstacle.entries-published':
@@ -52,12 +56,15 @@ export default {
     'Moved instances that an import has disabled: {0}. Enable those that should get traffic.',
   'obstacle.entries-denied': "Namespaces whose entries the mirror's user may not read: {0}.",
   'obstacle.unreadable-nodes': 'Nodes there that cannot be read: {0}.',
+  'obstacle.clients-unlisted': 'Nodes there that refuse to list their clients: {0}.',
   'obstacle.unlisted-nodes': 'Nodes there that registry.mirror.servers does not name.',
-  'obstacle.uncreated-namespaces': 'Applications in namespaces that were never created in Nacos 3 and are unused here.',
+  'obstacle.uncreated-namespaces':
+    'Applications in namespaces that were never created in Nacos 3 and have no instance, subscriber or entry here.',
   'obstacle.older-member':
     'Entries, persistent values and further nodes: the member that compares has an older version.',
   'obstacle.publishers': 'Which applications publish entries. Entries are not mirrored, so move their readers first.',
   'obstacle.readers': 'Clients that only read configuration, or only query.',
+  'obstacle.http-readers': 'HTTP clients that only read configuration, or only query.',
   'obstacle.other-data':
     'Users, permissions, service settings, gray releases, and entries in namespaces that neither side lists.',
   checkFirst: 'Check first',

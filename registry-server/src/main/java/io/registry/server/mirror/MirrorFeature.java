@@ -12,6 +12,7 @@ import io.registry.server.mirror.report.ReportRoutes;
 import io.registry.server.mirror.sync.Mirror;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.mirror.sync.Spread;
+import io.registry.server.mirror.sync.UsedNamespaces;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ public final class MirrorFeature implements Feature {
 
     /** {@code config} is null unless this member mirrors; {@code guard} says what a sharp drop is. */
     public MirrorFeature(NodeContext node, @Nullable MirrorConfig config, MassLossConfig guard, long listBytesMax) {
+        UsedNamespaces used =
+                new UsedNamespaces(node.operators().namespaces(), node.core().pushes(), node.members());
         Mirror made = config == null
                 ? null
                 : new Mirror(
@@ -32,6 +35,7 @@ public final class MirrorFeature implements Feature {
                         guard,
                         listBytesMax,
                         node.discovery(),
+                        used,
                         node.operators().imports(),
                         node.readiness(),
                         node.members(),
@@ -47,6 +51,7 @@ public final class MirrorFeature implements Feature {
                         made.config(),
                         made::status,
                         node.discovery(),
+                        used,
                         node.core().local().store()::state,
                         node.members(),
                         node.threads(),

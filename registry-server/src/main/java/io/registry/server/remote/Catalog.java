@@ -27,6 +27,18 @@ public record Catalog(RemoteServer server) {
     public record Subscriber(String application, String ip) {}
 
     /**
+     * A gRPC client.
+     *
+     * @param module what it uses, such as {@code naming}, {@code config} or {@code ai}
+     * @param namespace null unless its connection states one, as those for configuration do in Nacos
+     */
+    public record Client(
+            String application,
+            String ip,
+            String module,
+            @Nullable String namespace) {}
+
+    /**
      * The settings of a service.
      *
      * @param ephemeral null unless the server speaks v3
@@ -80,6 +92,31 @@ public record Catalog(RemoteServer server) {
     public int nodeCount() throws RemoteException, InterruptedException {
         String path = server.speaksV3() ? "v3/admin/core/cluster/node/list" : "v1/core/cluster/nodes";
         return array(server.call(Call.get(path))).size();
+    }
+
+    /** Returns the clients that are connected to this node. In Nacos this needs the administrator. */
+    public List<Client> clients() throws RemoteException, InterruptedException {
+        JsonNode connections =
+                server.call(Call.get(server.speaksV3() ? "v3/admin/core/loader/current" : "v2/core/loader/current"));
+        if (!connections.isObject()) {
+            throw RemoteException.unusable(server.address() + " answered with something other than its connections");
+        }
+        return connections
+                .valueStream()
+                .map(connection -> connection.path("metaInfo"))
+                .filter(meta -> !Json.text(meta.path("labels"), "source").equals("cluster"))
+                .map(this::client)
+                .toList();
+    }
+
+    private Client client(JsonNode meta) {
+        String module = Json.text(meta.path("labels"), "module");
+        String stated = Json.text(meta, server.speaksV3() ? "namespaceId" : "tenant");
+        // Clients before version 3 leave the default namespace empty. This project does not show any.
+        boolean inDefault = module.equals("config") && server.product() != Product.REGISTRY;
+        String namespace = !stated.isEmpty() ? stated : inDefault ? ServiceKey.DEFAULT_NAMESPACE : null;
+        String ip = Json.text(meta, Json.text(meta, "clientIp").isEmpty() ? "remoteIp" : "clientIp");
+        return new Client(Json.text(meta, "appName"), ip, module, namespace);
     }
 
     /** Returns the services of all groups. */

@@ -283,10 +283,10 @@ class MirrorReportTest {
             CutProxy behind = nacos.link().get(nacos.link().get(0).address().equals(connected) ? 1 : 0);
             assertThat(api.values(REPORT, "node")).containsOnly(behind.address());
 
-            standIn.refuseEntries(500);
+            standIn.answer("/cs/", 500);
             behind.cut();
             await(api, "", "move: entries-unread 1", "off: entries-unread 1", "cart equal here 2/0");
-            standIn.refuseEntries(403);
+            standIn.answer("/cs/", 403);
             await(api, "", "move: safe", "off: safe", "cart equal here 2/0");
             assertThat(api.get(REPORT).at("/switchOff/notCompared").findValuesAsString("reason"))
                     .containsExactly(
@@ -294,8 +294,85 @@ class MirrorReportTest {
                             "unreadable-nodes",
                             "unlisted-nodes",
                             "uncreated-namespaces",
-                            "readers",
+                            "http-readers",
                             "other-data");
+        }
+    }
+
+    @Test
+    void namespaceThatNacos3DoesNotListIsMirroredForASubscriberOrAnEntryHere() {
+        try (Nacos nacos = Nacos.open(StandIn.Version.V3, 1, Duration.ofMillis(20));
+                TestServer server = TestServer.start(nacos.mirrorOptions(1, QUICK));
+                Application provider = Application.at(nacos).in("subscribed");
+                Application another = Application.at(nacos).in("configured");
+                Application consumer = Application.at(server.port()).in("subscribed")) {
+            AdminApi api = AdminApi.of(server);
+            provider.register("orders", "127.0.5.1");
+            another.register("orders", "127.0.5.2");
+
+            consumer.subscribe("orders");
+            consumer.await("orders", "copy of 127.0.5.1");
+            api.call("POST", "admin/cs/config?namespaceId=configured&groupName=G&dataId=a&content=a");
+
+            for (String namespace : List.of("subscribed", "configured")) {
+                await(
+                        api,
+                        "namespaceId=" + namespace,
+                        "move: safe",
+                        "off: instances-there 1",
+                        "orders equal there 0/1");
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void subscriberOfAMemberWithoutAMirrorGetsTheProvidersOfAnUnlistedNamespace() {
+        try (Nacos nacos = Nacos.open(StandIn.Version.V3, 1, Duration.ofMillis(20));
+                TestCluster cluster = TestCluster.prepare(2);
+                Application provider = Application.at(nacos).in("unlisted")) {
+            provider.register("orders", "127.0.5.1");
+            cluster.replace(cluster.node(0), cluster.changed(cluster.node(0), nacos.mirrorOptions(1, QUICK)));
+            cluster.nodes().forEach(TestServer::launch);
+            cluster.nodes().forEach(TestServer::awaitReady);
+            try (Application consumer = Application.at(cluster.node(1).port()).in("unlisted")) {
+                consumer.subscribe("orders");
+                consumer.await("orders", "copy of 127.0.5.1");
+            }
+        }
+    }
+
+    @Test
+    void clientThatIsOnlyConnectedThereBlocksTheSwitchOff() {
+        try (Nacos nacos = Nacos.open(StandIn.Version.V3, 2, Duration.ofMillis(20));
+                TestServer server = TestServer.start(nacos.mirrorOptions(2, QUICK))) {
+            StandIn standIn = nacos.staged();
+            AdminApi api = AdminApi.of(server);
+            try (Application asking = Application.at(nacos)) {
+                assertThat(asking.count("orders")).isZero();
+                await(api, "", "move: safe", "off: clients-there 1");
+                // Its connection does not say in which namespace it asks.
+                await(api, "namespaceId=public", "move: safe", "off: safe");
+                assertThat(api.values(REPORT + "?namespaceId=public", "reason")).contains("readers");
+
+                standIn.answer("/loader/", 503);
+                await(api, "", "move: safe", "off: clients-unread 2");
+                standIn.answer("/loader/", 403);
+                await(api, "", "move: safe", "off: safe");
+                assertThat(api.values(REPORT, "reason")).contains("clients-unlisted", "readers");
+                standIn.answer("/loader/", 200);
+                await(api, "", "move: safe", "off: clients-there 1");
+            }
+            await(api, "", "move: safe", "off: safe");
+
+            standIn.answer("/namespace/", 403);
+            Await.until(
+                    "the advice",
+                    AdminApi.WAIT,
+                    () -> api.get(REPORT)
+                            .at("/links/0/error")
+                            .asString("")
+                            .matches(".*status 403.*administrator.*registry.mirror.namespaces.*"));
         }
     }
 
@@ -492,7 +569,7 @@ class MirrorReportTest {
                         api,
                         "",
                         "move: not-exportable 1",
-                        "off: instances-there 1, consumers-there 1",
+                        "off: instances-there 1, consumers-there 1, clients-there 1",
                         "orders-api not-exportable here 2/0 for 1 127.0.5.3 invalid",
                         "orders equal there 0/1");
                 moved.register("orders-api", "127.0.5.2");

@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +41,11 @@ class MirrorScreenIT extends BrowserSuite {
         tab.sees("Not safe to move").sees("Services that have moved: 1 of 2");
         tab.seesRow("database", "Run the import command.").seesRow("gateway", "127.0.5.4");
         tab.sees("Entries that are missing here: 1").sees("public/G/shop.properties");
-        tab.sees("Persistent instances there: 1").sees("Clients that only read configuration");
+        tab.sees("Persistent instances there: 1").sees("gateway 127.0.5.4 (naming)");
+        Locator standing = tab.page().getByText("HTTP clients that only read configuration");
+        assertThat(standing).isHidden();
+        tab.page().locator(".verdicts summary").last().click();
+        assertThat(standing).isVisible();
         for (String language : List.of("中文", "English")) {
             tab.page().getByText(language).click();
             assertThat(tab.page().getByText(language)).hasCount(0);

@@ -86,6 +86,10 @@ public final class PushService implements Consumer<RegistryEvent> {
     private final SubscriptionBytes bytes;
     final Map<ClientId, Subscriber> subscribers = new ConcurrentHashMap<>();
     private final Map<ServiceKey, Topic> topics = new LinkedHashMap<>();
+
+    /** By namespace, how many of its services have consumers. */
+    private final Map<String, Integer> consumedServices = new ConcurrentHashMap<>();
+
     private final PushQueue queue;
     private final DeferredServices deferred;
 
@@ -249,6 +253,7 @@ public final class PushService implements Consumer<RegistryEvent> {
             topics.put(topic.service, topic);
         }
         if (subscriber.pusher.isConsumer() && topic.consumers++ == 0) {
+            consumedServices.merge(service.namespace(), 1, Integer::sum);
             firstSubscriber.accept(topic.service);
         }
         PushSlot slot = new PushSlot(subscriber, topic, selection);
@@ -378,6 +383,11 @@ public final class PushService implements Consumer<RegistryEvent> {
     public int consumers(ServiceKey service) {
         Topic topic = topics.get(service);
         return topic == null ? 0 : topic.consumers;
+    }
+
+    /** Returns the namespaces that have subscriptions, without those of mirrors. From any thread. */
+    public Set<String> namespacesOfConsumers() {
+        return Set.copyOf(consumedServices.keySet());
     }
 
     /** Returns the zones that a service's subscribers are in, if it has a rule for them. */
@@ -692,7 +702,10 @@ public final class PushService implements Consumer<RegistryEvent> {
         slot.forgetSent();
         if (slot.topic.slots.remove(slot)) {
             slots = slots() - 1;
-            slot.topic.consumers -= slot.subscriber.pusher.isConsumer() ? 1 : 0;
+            if (slot.subscriber.pusher.isConsumer() && --slot.topic.consumers == 0) {
+                consumedServices.computeIfPresent(
+                        slot.topic.service.namespace(), (namespace, count) -> count == 1 ? null : count - 1);
+            }
             if (slot.topic.slots.isEmpty()) {
                 topics.remove(slot.topic.service);
                 slot.topic.deltas.clear();

@@ -4,6 +4,7 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.RemoteException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -104,6 +105,9 @@ final class ComparedEntries {
             }
             if (theirs != null && DUBBO_GROUP.matcher(key.group()).matches()) {
                 remarks.add(Remark.ENTRIES_PUBLISHED, ImportMark.name(key));
+            }
+            if (theirs != null && ConfigClient.isMcpServer(key)) {
+                remarks.add(Remark.ENTRIES_MCP, ImportMark.name(key));
             }
         }
         return remarks;

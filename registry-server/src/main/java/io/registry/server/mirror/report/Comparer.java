@@ -2,13 +2,13 @@ package io.registry.server.mirror.report;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.client.server.ServerAddress;
-import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.query.Discovery;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.mirror.report.ComparedService.Basis;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.mirror.sync.MirrorStatus;
+import io.registry.server.mirror.sync.UsedNamespaces;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,17 +56,20 @@ final class Comparer {
             List<ComparedService> services,
             Map<String, Remarks> namespaces,
             Remarks gaps,
+            ConnectedClients clients,
             Map<String, Integer> outdated) {
-        static final Comparison NONE = new Comparison(0, null, List.of(), Map.of(), new Remarks(), Map.of());
+        static final Comparison NONE =
+                new Comparison(0, null, List.of(), Map.of(), new Remarks(), ConnectedClients.UNKNOWN, Map.of());
 
         Comparison failed(String message) {
-            return new Comparison(comparedMillis, message, services, namespaces, gaps, outdated);
+            return new Comparison(comparedMillis, message, services, namespaces, gaps, clients, outdated);
         }
 
         /** {@code namespace} is null for all. */
         Remarks remarks(@Nullable String namespace) {
             Remarks all = Remarks.standing();
             all.addAll(gaps);
+            all.addAll(clients.remarks(namespace));
             namespaces.forEach((id, remarks) -> {
                 if (namespace == null || namespace.equals(id)) {
                     all.addAll(remarks);
@@ -83,6 +86,7 @@ final class Comparer {
 
     private final MirrorConfig config;
     private final Discovery discovery;
+    private final UsedNamespaces used;
     private final Supplier<PersistentState> state;
     private final OtherSide other;
     private final Supplier<MirrorStatus> status;
@@ -101,12 +105,14 @@ final class Comparer {
     Comparer(
             MirrorConfig config,
             Discovery discovery,
+            UsedNamespaces used,
             Supplier<PersistentState> state,
             OtherSide other,
             Supplier<MirrorStatus> status,
             LongSupplier wallMillis) {
         this.config = config;
         this.discovery = discovery;
+        this.used = used;
         this.state = state;
         this.other = other;
         this.status = status;
@@ -134,10 +140,9 @@ final class Comparer {
         Comparison before = latest == null ? Comparison.NONE : latest;
         try {
             Map<ServiceKey, Basis> listed = listHere();
-            OtherSide.Services there = other.services(Stream.concat(
-                            listed.keySet().stream().map(ServiceKey::namespace),
-                            state.get().configuration().keySet().stream().map(ConfigKey::namespace))
-                    .collect(Collectors.toSet()));
+            OtherSide.Services there = other.services(
+                    Stream.concat(listed.keySet().stream().map(ServiceKey::namespace), used.ids().stream())
+                            .collect(Collectors.toSet()));
             there.sizes()
                     .forEach((key, size) -> listed.put(key, new Basis(here(key).revision(), size)));
             long listedMillis = wallMillis.getAsLong();
@@ -159,6 +164,7 @@ final class Comparer {
                     services.thatMatter(),
                     withEntries(there.namespaces()),
                     there.gaps(),
+                    config.permanent() ? ConnectedClients.UNKNOWN : other.clients(),
                     services.outdated());
             if (before.error() != null) {
                 LOG.info("mirror: comparing again");

@@ -13,6 +13,7 @@ import io.registry.server.metrics.Meters;
 import io.registry.server.mirror.sync.Mirror;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.mirror.sync.MirrorStatus;
+import io.registry.server.mirror.sync.UsedNamespaces;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ public final class MirrorWatch {
             MirrorConfig config,
             Supplier<MirrorStatus> status,
             Discovery discovery,
+            UsedNamespaces used,
             Supplier<PersistentState> state,
             Members members,
             Threads threads,
@@ -64,7 +66,7 @@ public final class MirrorWatch {
         this.wallMillis = wallMillis;
         thread = threads.scheduler("registry-mirror-compare", 1);
         OtherSide other = new OtherSide(config, threads.serial("registry-mirror-catalog"));
-        comparer = new Comparer(config, discovery, state, other, status, wallMillis);
+        comparer = new Comparer(config, discovery, used, state, other, status, wallMillis);
         settings = new ReportRoutes.Settings(
                 config.servers().stream().map(ServerAddress::toString).toList(),
                 config.direction().name().toLowerCase(Locale.ROOT),

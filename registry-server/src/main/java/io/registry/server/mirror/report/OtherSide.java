@@ -31,9 +31,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the other side's catalog, which shows what the mirror's subscriptions do not: disabled instances, consumers
- * and entries. It asks each configured node, since Nacos's nodes can disagree for good. It asks no other, which would send
- * the password to an address that the operator has not named.
+ * Reads the other side's catalog, which shows what the mirror's subscriptions do not: disabled instances, consumers,
+ * connections and entries. It asks each configured node, since Nacos's nodes can disagree for good. It asks no other, which
+ * would send the password to an address that the operator has not named.
  *
  * <p><b>Threading</b>: one thread at a time; calls block.
  */
@@ -46,6 +46,9 @@ final class OtherSide {
 
     /** Nacos loads all texts of a page into its heap, and must answer within the timeout. */
     private static final int ENTRIES_PER_PAGE = 100;
+
+    /** Each denial costs the other side a login, and a line in its log. */
+    private static final int ROUNDS_AFTER_DENIAL = 12;
 
     /**
      * The services of the namespaces that were read.
@@ -80,6 +83,8 @@ final class OtherSide {
     private final Map<ServerAddress, Node> nodes = new LinkedHashMap<>();
 
     private boolean knowsAllNodes;
+    private ConnectedClients clients = ConnectedClients.UNKNOWN;
+    private int roundsWithoutAsking;
 
     /** {@code executor} runs the HTTP client's own tasks. */
     OtherSide(MirrorConfig config, Executor executor) {
@@ -153,6 +158,15 @@ final class OtherSide {
                 subscribers.stream()
                         .filter(each -> !each.application().equals(MirrorIds.APPLICATION))
                         .toList());
+    }
+
+    ConnectedClients clients() throws InterruptedException {
+        if (!clients.isDenied() || ++roundsWithoutAsking > ROUNDS_AFTER_DENIAL) {
+            roundsWithoutAsking = 0;
+            clients = ConnectedClients.read(
+                    nodes.values().stream().map(Node::catalog).toList());
+        }
+        return clients;
     }
 
     /** Returns the MD5 of each text. One node is enough, since they share a database. */

@@ -13,6 +13,12 @@ enum Remark {
     ENTRIES_CONFLICTING(
             Effect.BLOCKS, Effect.BLOCKS, "Entries with conflicting texts: %d. Publish the right one on both."),
     PERSISTENT_DIFFERING(Effect.NONE, Effect.BLOCKS, "Persistent instances whose values differ: %d."),
+    CLIENTS_THERE(Effect.NONE, Effect.BLOCKS, "Clients that are still connected there: %d."),
+    CLIENTS_UNREAD(Effect.NONE, Effect.BLOCKS, "Nodes there that did not answer when asked for their clients: %d."),
+    ENTRIES_MCP(
+            Effect.WARNS,
+            Effect.WARNS,
+            "Versions of MCP servers there: %d. This server does not serve them, so their clients cannot move."),
     ENTRIES_CHANGED_HERE(
             Effect.WARNS,
             Effect.NONE,
@@ -37,11 +43,12 @@ enum Remark {
     ENTRIES_DENIED(
             Effect.NOT_COMPARED, Effect.NOT_COMPARED, "Namespaces whose entries the mirror's user may not read: %d."),
     UNREADABLE_NODES(Effect.NOT_COMPARED, Effect.NOT_COMPARED, "Nodes there that cannot be read: %d."),
+    CLIENTS_UNLISTED(Effect.NONE, Effect.NOT_COMPARED, "Nodes there that refuse to list their clients: %d."),
     UNLISTED_NODES(Effect.NOT_COMPARED, Effect.NOT_COMPARED, "Nodes there that registry.mirror.servers does not name."),
     UNCREATED_NAMESPACES(
             Effect.NOT_COMPARED,
             Effect.NOT_COMPARED,
-            "Applications in namespaces that were never created in Nacos 3 and are unused here."),
+            "Applications in namespaces that were never created in Nacos 3 and have no instance, subscriber or entry here."),
     OLDER_MEMBER(
             Effect.NOT_COMPARED,
             Effect.NOT_COMPARED,
@@ -51,6 +58,7 @@ enum Remark {
             Effect.NONE,
             "Which applications publish entries. Entries are not mirrored, so move their readers first."),
     READERS(Effect.NONE, Effect.NOT_COMPARED, "Clients that only read configuration, or only query."),
+    HTTP_READERS(Effect.NONE, Effect.NOT_COMPARED, "HTTP clients that only read configuration, or only query."),
     OTHER_DATA(
             Effect.NOT_COMPARED,
             Effect.NOT_COMPARED,

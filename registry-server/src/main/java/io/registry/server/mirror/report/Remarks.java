@@ -31,7 +31,7 @@ final class Remarks {
 
     /** Returns what holds for every comparison. */
     static Remarks standing() {
-        return new Remarks().add(Remark.PUBLISHERS).add(Remark.READERS).add(Remark.OTHER_DATA);
+        return new Remarks().add(Remark.PUBLISHERS).add(Remark.OTHER_DATA);
     }
 
     Remarks add(Remark remark, String... examples) {

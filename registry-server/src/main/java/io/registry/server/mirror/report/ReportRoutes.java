@@ -153,7 +153,7 @@ public final class ReportRoutes {
         if (settings.permanent() != null) {
             return new Report(Verdict.PERMANENT, Verdict.PERMANENT, shown, links, findings);
         }
-        Remarks ofOlder = Remarks.standing().add(Remark.OLDER_MEMBER);
+        Remarks ofOlder = Remarks.standing().add(Remark.READERS).add(Remark.OLDER_MEMBER);
         Verdict move = Verdict.onMoving(
                 settings.direction(), links, findings, Objects.requireNonNullElseGet(chosen.move(), ofOlder::onMove));
         Verdict switchOff = Verdict.onSwitchingOff(

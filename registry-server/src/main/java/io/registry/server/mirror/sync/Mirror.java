@@ -122,6 +122,7 @@ public final class Mirror {
             MassLossConfig guard,
             long listBytesMax,
             Discovery discovery,
+            UsedNamespaces used,
             ImportOperator imports,
             Readiness readiness,
             Members members,
@@ -137,7 +138,7 @@ public final class Mirror {
                 config.usesTls() ? new TlsContexts(new TlsFiles(config.trustCertificate(), null, null)) : null;
         this.grpc = GrpcRemote.config(config.grpcPortOffset(), tls);
         this.login = new Login(runtime, config, new ServerList(config.servers(), loop.random()), tls);
-        this.listing = new ServicePoller(login, config.namespaces());
+        this.listing = new ServicePoller(login, config.namespaces(), used);
     }
 
     public MirrorConfig config() {

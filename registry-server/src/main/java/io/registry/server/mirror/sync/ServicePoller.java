@@ -11,6 +11,7 @@ import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.ServiceLists;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,9 @@ final class ServicePoller {
     private static final String NAMES = "/v1/ns/service/names";
     private static final String NAMESPACES = "/v3/admin/core/namespace/list";
     private static final String SERVICES = "/v3/admin/ns/service/list";
+
+    private static final String ADMINISTRATOR_NEEDED = " (Nacos 3 lists its namespaces only to an administrator: log in"
+            + " as one, or name them in registry.mirror.namespaces)";
 
     /** What one round has found. */
     static final class Result {
@@ -95,20 +99,22 @@ final class ServicePoller {
 
     private final Login login;
     private final List<String> configured;
+    private final UsedNamespaces usedHere;
     private boolean v3;
 
     /** The responses of the last round, by the namespace that was asked for. Most rounds get the same again. */
     private Map<String, Decoded> last = Map.of();
 
-    ServicePoller(Login login, List<String> configured) {
+    ServicePoller(Login login, List<String> configured, UsedNamespaces usedHere) {
         this.login = login;
+        this.usedHere = usedHere;
         this.configured = configured;
     }
 
     /**
      * Reads the lists, one call at a time; never fails.
      *
-     * @param inUse the namespaces that are mirrored now; Nacos 3 does not list one that was never created
+     * @param inUse the namespaces that are mirrored now
      */
     CompletableFuture<Result> read(Set<String> inUse) {
         return round(inUse).thenCompose(result -> {
@@ -128,7 +134,8 @@ final class ServicePoller {
             done = each(namespaces, result);
         } else if (v3) {
             done = get(NAMESPACES, Map.of(), result, body -> namespaces.addAll(ServiceLists.ofNamespaces(body)))
-                    .thenCompose(more -> more ? each(namespaces, result) : CompletableFuture.completedFuture(false));
+                    .thenCompose(more ->
+                            more ? each(withUsedHere(namespaces), result) : CompletableFuture.completedFuture(false));
         } else {
             done = get(NAMES, Map.of(), result, body -> {
                 Map<String, Set<ServiceKey>> all = new TreeMap<>(decode("", body, result, ServiceLists::ofNames));
@@ -141,6 +148,13 @@ final class ServicePoller {
             last = result.decoded;
             return result;
         });
+    }
+
+    /** They come last, so that no client can push a listed namespace beyond the limit by subscribing in others. */
+    private Set<String> withUsedHere(Set<String> listed) {
+        Set<String> all = new LinkedHashSet<>(listed);
+        all.addAll(usedHere.ids());
+        return all;
     }
 
     private CompletableFuture<Boolean> each(Set<String> namespaces, Result result) {
@@ -206,8 +220,9 @@ final class ServicePoller {
     private RegistryException refusal(String path, Network.HttpAnswer answer) {
         boolean denied = answer.status() == HttpURLConnection.HTTP_FORBIDDEN
                 || answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED;
+        String refusal = "GET " + path + ": status " + answer.status() + " " + Reasons.ofRefusal(answer.body());
         return new RegistryException(
                 denied ? ErrorCode.FORBIDDEN : ErrorCode.INTERNAL,
-                login.shown("GET " + path + ": status " + answer.status() + " " + Reasons.ofRefusal(answer.body())));
+                login.shown(refusal) + (denied && path.equals(NAMESPACES) ? ADMINISTRATOR_NEEDED : ""));
     }
 }

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A gRPC client of either side of a mirror, in the default namespace and group. It does not reconnect, and it keeps every
+ * A gRPC client of either side of a mirror, in the default group. It does not reconnect, and it keeps every
  * pushed list. An instance is described as in {@code 127.0.4.1} or {@code copy of 127.0.4.1, unhealthy, weight 2.0}.
  */
 public final class Application implements AutoCloseable {
@@ -23,6 +23,8 @@ public final class Application implements AutoCloseable {
     private final SdkConnection connection;
     private final String token;
     private final Map<String, List<List<String>>> lists = new ConcurrentHashMap<>();
+
+    private String namespace = "public";
 
     private Application(SdkConnection connection, String token) {
         this.connection = connection;
@@ -46,6 +48,12 @@ public final class Application implements AutoCloseable {
         Await.until(
                 "connected", SOON, () -> application.connection.healthCheck().resultCode() == 200);
         return application;
+    }
+
+    /** Leaves the default namespace. */
+    public Application in(String other) {
+        namespace = other;
+        return this;
     }
 
     /** Returns a healthy instance, to be changed and registered. */
@@ -126,10 +134,10 @@ public final class Application implements AutoCloseable {
         connection.close();
     }
 
-    private static ObjectNode request(String service) {
+    private ObjectNode request(String service) {
         return Node.JSON
                 .createObjectNode()
-                .put("namespace", "public")
+                .put("namespace", namespace)
                 .put("groupName", "DEFAULT_GROUP")
                 .put("serviceName", service);
     }

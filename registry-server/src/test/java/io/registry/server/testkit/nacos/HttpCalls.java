@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The HTTP port of a node: its version, the lists of namespaces, services, instances and subscribers, and the threshold. Lists have one page, and that of entries is empty. */
+/** The HTTP port of a node: its version, the lists of namespaces, services, instances, subscribers and connections, and the threshold. Lists have one page, and that of entries is empty. */
 final class HttpCalls implements HttpHandler {
 
     private final StandIn.Version version;
@@ -40,7 +39,7 @@ final class HttpCalls implements HttpHandler {
             byte[] body =
                     Node.JSON.writeValueAsBytes(answer == null ? Map.of("status", unserved, "path", path) : answer);
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            int served = path.contains("/cs/") ? node.entriesStatus() : 200;
+            int served = node.status(path);
             exchange.sendResponseHeaders(answer == null ? unserved : served, body.length);
             exchange.getResponseBody().write(body);
         }
@@ -51,6 +50,7 @@ final class HttpCalls implements HttpHandler {
         return switch (call) {
             case "GET /v1/console/server/state" -> Map.of("version", "2.5.1", "auth_enabled", "false");
             case "GET /v1/console/namespaces" -> Map.of("code", 200, "data", namespaces(""));
+            case "GET /v2/core/loader/current" -> connections();
             case "GET /v1/ns/service/names" ->
                 Map.of(
                         "count",
@@ -93,6 +93,7 @@ final class HttpCalls implements HttpHandler {
         return switch (call) {
             case "GET /v3/admin/core/state" -> result(Map.of("version", "3.0.3", "auth_enabled", "false"));
             case "GET /v3/admin/core/namespace/list" -> result(namespaces("public"));
+            case "GET /v3/admin/core/loader/current" -> result(connections());
             case "GET /v3/admin/ns/service/list" -> page(services(service.namespace()));
             case "GET /v3/admin/ns/service" ->
                 result(Map.of(
@@ -114,12 +115,22 @@ final class HttpCalls implements HttpHandler {
         };
     }
 
-    /** Every namespace that is in use counts as created. */
-    private List<Map<String, String>> namespaces(String idOfPublic) {
-        return Stream.concat(Stream.of("public"), node.services().stream().map(Service::namespace))
-                .distinct()
-                .map(name -> Map.of("namespace", name.equals("public") ? idOfPublic : name, "namespaceShowName", name))
-                .toList();
+    /** No other namespace was ever created. */
+    private static List<Map<String, String>> namespaces(String idOfPublic) {
+        return List.of(Map.of("namespace", idOfPublic, "namespaceShowName", "public"));
+    }
+
+    private ObjectNode connections() {
+        ObjectNode all = Node.JSON.createObjectNode();
+        node.clients()
+                .forEach((address, client) -> all.putObject(address.toString())
+                        .putObject("metaInfo")
+                        .put("appName", client.app)
+                        .put("clientIp", client.ip)
+                        .putObject("labels")
+                        .put("source", "sdk")
+                        .put("module", "naming"));
+        return all;
     }
 
     private List<ObjectNode> services(String namespace) {

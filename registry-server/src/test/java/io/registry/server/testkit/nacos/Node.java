@@ -37,9 +37,9 @@ final class Node {
     private final Map<SocketAddress, Client> clients = new HashMap<>();
     private final Map<Service, List<ObjectNode>> pushed = new HashMap<>();
     private final Set<Service> gathering = new HashSet<>();
+    private final Map<String, Integer> statuses = new HashMap<>();
     private @Nullable Runnable closePorts;
     private int known;
-    private int entriesStatus = 200;
     private int clientsMax = Integer.MAX_VALUE;
     private int expiries;
     private long lastRefTime;
@@ -94,12 +94,20 @@ final class Node {
         return orphans;
     }
 
-    int entriesStatus() {
-        return entriesStatus;
+    int status(String path) {
+        return statuses.entrySet().stream()
+                .filter(each -> path.contains(each.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(200);
     }
 
-    void refuseEntries(int status) {
-        entriesStatus = status;
+    void answer(String partOfPath, int status) {
+        statuses.put(partOfPath, status);
+    }
+
+    Map<SocketAddress, Client> clients() {
+        return clients;
     }
 
     String token() {

@@ -80,9 +80,9 @@ public final class StandIn implements AutoCloseable {
         run(() -> publications.limitReplication(bytes));
     }
 
-    /** Answers the list of configuration entries with this status from now on. */
-    public void refuseEntries(int status) {
-        run(() -> nodes.forEach(node -> node.refuseEntries(status)));
+    /** Answers the HTTP calls whose path contains a text with this status from now on. */
+    public void answer(String partOfPath, int status) {
+        run(() -> nodes.forEach(node -> node.answer(partOfPath, status)));
     }
 
     /** Refuses over gRPC the tokens issued so far. Any login succeeds, and a request needs no token. */
