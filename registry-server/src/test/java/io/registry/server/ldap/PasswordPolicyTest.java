@@ -262,13 +262,14 @@ class PasswordPolicyTest {
         }
     }
 
+    /** Each login resets that account's failures, but concurrent guesses would add up to a lock, and so to an outage. */
     @Test
-    void aCallerCannotCauseAnOutageByLockingTheAccountThatSearches() {
-        for (int i = 0; i < 5; i++) {
-            assertThat(members.at(0).logIn("Reader", "guess" + i)).isEqualTo(REFUSED);
-        }
+    void aGuessDoesNotCountAgainstTheAccountThatSearches() throws Exception {
+        assertThat(members.at(0).logIn("Reader", "guess")).isEqualTo(REFUSED);
 
-        assertEveryMemberLogsIn();
+        try (LDAPConnection root = new LDAPConnection("127.0.0.1", port, ROOT, "root")) {
+            assertThat(root.getEntry(READER, "pwdFailureTime").getAttributes()).isEmpty();
+        }
         assertThat(members.at(0).logIn("reader", READER_PASSWORD)).isEqualTo(ACCEPTED);
     }
 }
