@@ -14,6 +14,7 @@ const MENU = /** @type {const} */ ([
   'address',
   'consumers',
   'configuration',
+  'namespaces',
   'history',
   'mirror',
   'cluster',
@@ -29,7 +30,6 @@ const PARENTS = new Map([
   ['rewind', 'configuration'],
   ['import', 'configuration'],
   ['compare', 'configuration'],
-  ['namespaces', 'configuration'],
 ]);
 /** These show one service or entry, which another namespace does not have. */
 const DETAILS = new Set(['service', 'graph', 'entry', 'edit', 'versions']);
@@ -83,7 +83,7 @@ export function selector(screen) {
     option => html`<option value=${option.id} .selected=${option.id === chosen}>${label(option)}</option>`,
   );
   return html`<div class="selector">
-    ${icon('namespace')}<select aria-label=${t('namespace')} @change=${changed}>
+    ${icon('namespaces')}<select aria-label=${t('namespace')} @change=${changed}>
       ${choices}
     </select>
   </div>`;

@@ -157,6 +157,9 @@ export function addressLink({ip, port}) {
     : nothing;
 }
 
+/** A standalone server that listens on all interfaces reports an address that nobody can call. @param {string} address */
+export const memberName = address => (/^(0\.0\.0\.0|\[[0:]+\]):\d+$/.test(address) ? location.host : address);
+
 export const loginLink = () => html`<a class="button" href=${here({login: true})}>${t('logIn')}</a>`;
 
 /** Describes a permission, for the case that it is missing. @param {string} action @param {Partial<Service>} [on] */

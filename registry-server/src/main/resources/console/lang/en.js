@@ -13,6 +13,7 @@ const texts = {
   consumers: 'Consumers',
   history: 'History',
   configuration: 'Configuration',
+  namespaces: 'Namespaces',
   cluster: 'Cluster',
   access: 'Access',
   skip: 'Skip to content',

@@ -14,6 +14,7 @@ const texts = {
   consumers: '消费者',
   history: '历史',
   configuration: '配置',
+  namespaces: '命名空间',
   cluster: '集群',
   access: '访问控制',
   skip: '跳到正文',

@@ -1,4 +1,5 @@
-// Plain names for the calls in the audit log, which records "METHOD path" or the type of a gRPC request.
+// Plain words for the calls in the audit log, which records "METHOD path" or the type of a gRPC request, and for the
+// errors that they were denied with.
 import {t, term} from '../text.js';
 
 /** What a path is about, in every version of the API. The first match counts. @type {[RegExp, string][]} */
@@ -53,6 +54,16 @@ export function callName(call, gray) {
   const [method = '', topic = ''] = ((gray && GRAY[kind]) || kind).split('.');
   const [verb, noun] = [term('verb', method, ''), term('topic', topic, '')];
   return term('call', `${method}.${topic}`, verb && noun ? t('verbAndNoun', verb, noun) : call);
+}
+
+/**
+ * The error opens with the words that Nacos clients look for, may go on with a sentence, and may end with advice to the
+ * caller, which is left out.
+ */
+export function denialCause(error = '') {
+  const cause = error.replace(/ \(expected[: ].*/s, '');
+  const [, opening, sentence] = /^([a-z ]+!) (.+)/s.exec(cause) ?? [];
+  return term('cause', cause, sentence ? `${term('cause', opening)}: ${sentence}` : cause);
 }
 
 /** @param {string} call */

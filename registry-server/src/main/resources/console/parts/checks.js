@@ -8,7 +8,20 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {listing} from '../route.js';
 import {t, term} from '../text.js';
-import {addressLink, ago, badge, button, card, filter, loaded, notice, pager, permission, table} from '../ui.js';
+import {
+  addressLink,
+  ago,
+  badge,
+  button,
+  card,
+  filter,
+  loaded,
+  memberName,
+  notice,
+  pager,
+  permission,
+  table,
+} from '../ui.js';
 import {metadataParam} from './metadata.js';
 
 /** @param {LastCheck} last */
@@ -42,7 +55,7 @@ export function checksView(service) {
       ),
       filter('search', t('search')),
     ),
-    html`<p class="footnote">${member && t('checkedBy', member)} ${t('checksNote')}</p>`,
+    html`<p class="footnote">${member && t('checkedBy', memberName(member))} ${t('checksNote')}</p>`,
   ];
 }
 

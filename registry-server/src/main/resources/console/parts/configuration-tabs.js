@@ -3,7 +3,7 @@ import {link, route} from '../route.js';
 import {t} from '../text.js';
 import {tabs} from '../ui.js';
 
-const SCREENS = /** @type {const} */ (['configuration', 'deleted', 'rewind', 'compare', 'namespaces']);
+const SCREENS = /** @type {const} */ (['configuration', 'deleted', 'rewind', 'compare']);
 
 export function configurationTabs() {
   return tabs(

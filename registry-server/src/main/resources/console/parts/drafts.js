@@ -26,7 +26,8 @@ function valuesOf(entry) {
 /** Returns values as the server would store them. @param {Values} values @returns {Values} */
 export function tidy(values) {
   const tags = new Set(values.configTags.split(',').map(tag => tag.trim()));
-  return {...values, desc: values.desc.trim(), configTags: [...tags].filter(Boolean).join(',')};
+  const configTags = [...tags].filter(Boolean).join(',');
+  return {...values, appName: values.appName.trim(), desc: values.desc.trim(), configTags};
 }
 
 /** Returns those values that differ from an entry's. @param {Values} values @param {Partial<Values> | null} entry @returns {Partial<Values>} */

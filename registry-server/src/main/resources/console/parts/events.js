@@ -6,8 +6,8 @@ import {mayOpen} from '../rights.js';
 import {link} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
-import {addressLink, badge, placeOf, serviceLink, table, textLink} from '../ui.js';
-import {callName} from './calls.js';
+import {addressLink, badge, memberName, placeOf, serviceLink, table, textLink} from '../ui.js';
+import {callName, denialCause} from './calls.js';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {
@@ -47,8 +47,7 @@ export function eventTable({entries, next}, brief = false) {
     [
       {
         title: t('time'),
-        cell: ({event, members}) =>
-          html`<time title="${t('seenBy')} ${members.join(', ')}">${time(event.atMillis)}</time>`,
+        cell: ({event, members}) => html`<time title="${t('seenBy')} ${names(members)}">${time(event.atMillis)}</time>`,
       },
       {title: t('event'), cell: ({event}) => badge(TONES[event.kind] ?? 'plain', term('kind', event.kind))},
       {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
@@ -63,6 +62,9 @@ export function eventTable({entries, next}, brief = false) {
     {empty: t(next ? 'noneYet' : 'noRows')},
   );
 }
+
+/** @param {string[]} members */
+const names = members => members.map(memberName).join(', ');
 
 /** Takes a detail apart. @param {HistoryEvent} event */
 function parse({kind, detail = ''}) {
@@ -85,7 +87,7 @@ function subject(event, members) {
   if (namespaceId) return html`${namespaceName(namespaceId)}<small>${t('namespace')}</small>`;
   if (values.username) return html`${values.username}<small>${t('user')}</small>`;
   const ofMember = ['started', 'stopped', 'dropped'].includes(event.kind);
-  return ofMember ? html`${members.join(', ')}<small>${t('member')}</small>` : nothing;
+  return ofMember ? html`${names(members)}<small>${t('member')}</small>` : nothing;
 }
 
 /** @param {HistoryEvent} event */
@@ -94,10 +96,13 @@ function cause(event) {
   const {grayName, tag} = parse(event).values;
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
   let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : term('cause', cause);
+  if (kind === 'refused') text = denialCause(cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
   // The id of a member's imports; that of an HTTP client has a #.
   if (/^[^#]+_mirror_\w+$/.test(clientId)) text = `${text} (${t('mirror')})`;
-  return html`<span title=${kind === 'operated' ? cause : nothing}>${text}${count ? ` ×${count}` : ''}</span>`;
+  return html`<span title=${kind === 'operated' || kind === 'refused' ? cause : nothing}
+    >${text}${count ? ` ×${count}` : ''}</span
+  >`;
 }
 
 /** @param {HistoryEvent} event */

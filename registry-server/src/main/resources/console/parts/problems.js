@@ -5,7 +5,7 @@ import {namespaceName} from '../namespaces.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
 import {ago, icon, linkButton} from '../ui.js';
-import {callName} from './calls.js';
+import {callName, denialCause} from './calls.js';
 
 /** @type {Record<string, [import('../ui.js').Tone, import('../icons.js').IconName]>} */
 const LOOKS = {critical: ['bad', 'critical'], warning: ['warn', 'warning']};
@@ -50,7 +50,7 @@ function sentences({reason, subject, text, advice, values = {}}) {
     service: place ? `${serviceName} (${place})` : serviceName,
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
-    cause: term('cause', cause),
+    cause: reason === 'denied' ? denialCause(cause) : term('cause', cause),
     endsMillis: time(Number(endsMillis)),
   };
   /** @param {string} family */

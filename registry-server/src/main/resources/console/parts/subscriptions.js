@@ -2,7 +2,7 @@
 /** @import {Consumer} from '../types/naming.js' */
 import {html} from '../lit.js';
 import {t, term} from '../text.js';
-import {addressLink, badge, serviceLink, table} from '../ui.js';
+import {addressLink, badge, serviceLink, table, memberName} from '../ui.js';
 
 /** @param {Consumer[]} rows @param {boolean} sortable @param {string} [ip] The address that they were asked about. */
 export function subscriptionTable(rows, sortable, ip) {
@@ -33,7 +33,7 @@ export function subscriptionTable(rows, sortable, ip) {
         kind: 'number',
         cell: row => (row.protocol === 'udp' ? '–' : row.acknowledgedRevision),
       },
-      {title: t('member'), sort: by('member'), cell: row => row.member},
+      {title: t('member'), sort: by('member'), cell: row => memberName(row.member)},
     ],
     {key: row => JSON.stringify([row.member, row.clientId, row.service, row.clusters]), empty: ip && t('noneHas', ip)},
   );

@@ -6,7 +6,20 @@ import {may, onlyVisible} from '../rights.js';
 import {chosenNamespace, chosenService} from '../route.js';
 import {session} from '../session.js';
 import {count, duration, t, term, time} from '../text.js';
-import {badge, button, card, filters, heading, icon, loaded, notice, permission, serviceFilters, table} from '../ui.js';
+import {
+  badge,
+  button,
+  card,
+  filters,
+  heading,
+  icon,
+  loaded,
+  memberName,
+  notice,
+  permission,
+  serviceFilters,
+  table,
+} from '../ui.js';
 
 const PATH = 'admin/core/cluster/member';
 
@@ -42,7 +55,10 @@ function memberTable(members) {
   return table(
     members,
     [
-      {title: t('member'), cell: row => html`${row.address}<small>${row.self ? t('thisMember') : ''}</small>`},
+      {
+        title: t('member'),
+        cell: row => html`${memberName(row.address)}<small>${row.self ? t('thisMember') : ''}</small>`,
+      },
       {
         title: t('state'),
         cell: ({figures}) =>
@@ -100,7 +116,7 @@ function comparison(service) {
     ({equal, differences, members}) => [
       equal ? notice('good', t('equal')) : notice('warn', t('unequal', differences)),
       table(members, [
-        {title: t('member'), cell: row => row.address},
+        {title: t('member'), cell: row => memberName(row.address)},
         {title: t('records'), cell: row => row.records ?? row.reason},
       ]),
     ],

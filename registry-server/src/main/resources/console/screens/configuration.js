@@ -8,6 +8,7 @@ import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {PAGE_SIZE, cloneTargets, entryCount, mayChange, nameKey, releasesIn, wrapping} from '../parts/entries.js';
+import {showExamples} from '../parts/examples.js';
 import {ruleText} from '../parts/gray.js';
 import {may, mayOpen} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
@@ -205,6 +206,7 @@ function results(page, matching, empty) {
           page.pageItems.some(row => row.configTags) && {title: t('entryField.configTags'), cell: tags},
           page.pageItems.some(row => row.appName) && {title: t('application'), cell: row => row.appName || nothing},
           {title: t('modified'), sort: 'time', cell: row => ago(row.modifyTime)},
+          {title: t('actions'), kind: 'actions', cell: actions},
         ],
         {key: row => row.id, empty: page.totalCount ? t('noRows') : empty},
       ),
@@ -231,6 +233,12 @@ const name = (row, gray) =>
       ${gray ? badge('info', t('gray.release')) : nothing}
     </div>
     ${row.desc ? html`<small class="entry-description" title=${row.desc}>${row.desc}</small>` : nothing}`;
+
+/** @param {Row} row */
+const actions = row => [
+  mayChange(row) ? linkButton(t('edit'), link('edit', entryKey(row))) : nothing,
+  button(t('example.title'), () => showExamples(row)),
+];
 
 /** @param {Row} row */
 const tags = row =>

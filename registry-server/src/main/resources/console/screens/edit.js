@@ -236,7 +236,7 @@ function details(work, naming) {
           changed(work);
         }}
     /></label>`;
-  /** @param {'type' | 'desc' | 'configTags'} name */
+  /** @param {'type' | 'appName' | 'desc' | 'configTags'} name */
   const set = name => (/** @type {Event} */ event) => {
     work.draft.values[name] = valueOf(event);
     changed(work);
@@ -249,6 +249,9 @@ function details(work, naming) {
         ${[...new Set([...TYPES, type])].map(each => html`<option .selected=${each === type}>${each}</option>`)}
       </select></label
     >
+    <label class="field"
+      >${t('application')}<input spellcheck="false" maxlength="64" .value=${values.appName} @input=${set('appName')}
+    /></label>
     <label class="field"
       >${t('tags')}<input placeholder=${t('tagsHint')} .value=${values.configTags} @input=${set('configTags')}
     /></label>

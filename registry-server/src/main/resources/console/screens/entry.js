@@ -22,6 +22,7 @@ import {
   trailTo,
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
+import {showExamples} from '../parts/examples.js';
 import {formatOf} from '../parts/formats.js';
 import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} from '../parts/gray.js';
 import {linesOf} from '../parts/line-ends.js';
@@ -39,6 +40,7 @@ import {
   icon,
   linkButton,
   loaded,
+  memberName,
   mergedPager,
   notice,
   progress,
@@ -61,17 +63,7 @@ export function view() {
   const {data} = entry;
   const releases = all.data?.releases ?? [];
   return [
-    heading(
-      key.dataId || t('configuration'),
-      place(key),
-      data && mayChange(key)
-        ? [
-            button([icon('remove'), t('entries.delete')], () => remove(data)),
-            linkButton([icon('edit'), t('edit')], link('edit', key), 'primary'),
-          ]
-        : nothing,
-      trailTo(),
-    ),
+    heading(key.dataId || t('configuration'), place(key), data ? actions(data) : nothing, trailTo()),
     entryTabs(key),
     isEdited(findDraft(key))
       ? notice('warn', [t('editsKept', key.dataId), linkButton(t('continueEditing'), link('edit', key))])
@@ -93,6 +85,17 @@ export function view() {
     entry.failure ? nothing : listeners(key, need, releases.length > 0),
   ];
 }
+
+/** @param {Entry} entry */
+const actions = entry => [
+  button([icon('code'), t('example.title')], () => showExamples(entry)),
+  mayChange(entry)
+    ? [
+        button([icon('remove'), t('entries.delete')], () => remove(entry)),
+        linkButton([icon('edit'), t('edit')], link('edit', entryKey(entry)), 'primary'),
+      ]
+    : nothing,
+];
 
 /** @param {Entry} entry @param {Result<Listeners>} listeners */
 function facts(entry, {data}) {
@@ -218,7 +221,7 @@ function listeners(key, need, gray) {
               sort: 'state',
               cell: row => (row.current ? badge('good', t('upToDate')) : badge('bad', t('behind'))),
             },
-            {title: t('member'), sort: 'member', cell: row => row.member},
+            {title: t('member'), sort: 'member', cell: row => memberName(row.member)},
           ],
           {empty: t(listing().search ? 'noRows' : 'noListeners')},
         ),

@@ -4,7 +4,6 @@
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
-import {configurationTabs} from '../parts/configuration-tabs.js';
 import {entryCount, pageOf} from '../parts/entries.js';
 import {chosenNamespace, here, link, route} from '../route.js';
 import {session} from '../session.js';
@@ -18,11 +17,10 @@ const mayManage = () => !session.user || session.user.globalAdmin;
 export function view() {
   return [
     heading(
-      t('configuration'),
+      t('namespaces'),
       t('namespaces.lead'),
       mayManage() ? button([icon('plus'), t('namespaces.new')], () => create(), 'primary') : nothing,
     ),
-    configurationTabs(),
     loaded(once(`${PATH}/visible`, {counts: true}), list),
   ];
 }

@@ -4,7 +4,6 @@ export default {
   'configurationTab.deleted': 'Deleted',
   'configurationTab.rewind': 'Point in time',
   'configurationTab.compare': 'Compare',
-  'configurationTab.namespaces': 'Namespaces',
 
   // The list
   'entries.lead': 'Texts that applications read and listen to.',

@@ -17,6 +17,16 @@ export default {
   removeEntryEffect:
     'Applications lose the text. You can restore it from the deleted entries while its versions are kept.',
 
+  // Code examples
+  'example.title': 'Code example',
+  'example.client': 'Client',
+  'example.starter': 'Spring Boot starter',
+  'example.java': 'Java client',
+  'example.needs': 'This needs {0}.',
+  'example.login': 'Replace USER and PASSWORD with a login that may read this entry.',
+  'example.address':
+    'The address is the one in your browser. Applications may need another, or settings for TLS. gRPC clients also use the port that is 1000 higher.',
+
   // Comparison
   differences: 'Differences',
   unchanged: 'The text is unchanged.',
@@ -34,7 +44,7 @@ export default {
   newEntry: 'New entry',
   editEntry: 'Edit {0}',
   createNamed: 'Create {0}',
-  tagsHint: 'separated by commas',
+  tagsHint: 'comma-separated',
   unsaved: 'Unsaved',
   discardEdits: 'These edits are not saved, and will be lost.',
   editsKept: 'Your edits of {0} are not saved. This tab keeps them.',

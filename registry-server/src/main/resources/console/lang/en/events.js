@@ -140,9 +140,13 @@ export default {
   'value.false': 'no',
   'value.all': 'all',
   'cause.user not found!': 'No valid login',
+  'cause.user not found! This needs a login': 'Not logged in',
+  'cause.user not found! No user of this registry has this name and password': 'Wrong user or password',
   'cause.authorization failed!': 'Permission missing',
   'cause.token expired!': 'Token expired',
   'cause.token invalid!': 'Token invalid',
+  'cause.token invalid! This API token has been revoked, has expired or never existed':
+    'API token revoked, expired or unknown',
   'cause.Invalid signature': 'Token has a wrong signature',
   'cause.unsupported signature algorithm': 'Token of an unknown kind',
   'cause.login failed': 'Wrong user or password',

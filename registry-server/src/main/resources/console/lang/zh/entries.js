@@ -4,7 +4,6 @@ export default {
   'configurationTab.deleted': '已删除',
   'configurationTab.rewind': '按时间点恢复',
   'configurationTab.compare': '对比',
-  'configurationTab.namespaces': '命名空间',
 
   // The list
   'entries.lead': '应用读取和监听的配置内容。',

@@ -16,6 +16,16 @@ export default {
   'protocol.http': 'HTTP',
   removeEntryEffect: '应用将失去此配置。在历史版本的保留期内，可从已删除的配置中恢复。',
 
+  // Code examples
+  'example.title': '示例代码',
+  'example.client': '客户端',
+  'example.starter': 'Spring Boot starter',
+  'example.java': 'Java 客户端',
+  'example.needs': '需要依赖 {0}。',
+  'example.login': '请将 USER 和 PASSWORD 替换为有权读取该配置项的账号和密码。',
+  'example.address':
+    '示例使用浏览器中的地址，应用可能需要其他地址或 TLS 设置。gRPC 客户端还会使用该端口加 1000 的端口。',
+
   // Comparison
   differences: '差异',
   unchanged: '内容没有变化。',

@@ -139,9 +139,13 @@ export default {
   'value.false': '否',
   'value.all': '全部',
   'cause.user not found!': '未登录或账号无效',
+  'cause.user not found! This needs a login': '未登录',
+  'cause.user not found! No user of this registry has this name and password': '用户名或密码错误',
   'cause.authorization failed!': '缺少权限',
   'cause.token expired!': '令牌已过期',
   'cause.token invalid!': '令牌无效',
+  'cause.token invalid! This API token has been revoked, has expired or never existed':
+    'API 令牌已吊销、已过期或不存在',
   'cause.Invalid signature': '令牌签名无效',
   'cause.unsupported signature algorithm': '不支持的令牌签名算法',
   'cause.login failed': '用户名或密码错误',

@@ -219,6 +219,47 @@ class ConsoleIT extends BrowserSuite {
     }
 
     @Test
+    void aDenialIsExplainedInPlainWords() {
+        Locator problem = tab.go("now?all=true").page().locator(".problems summary:has-text('Denied calls')");
+        cluster.node(0).http().as("nobody", "wrong").get("/v3/auth/user/list").expect(403);
+        assertThat(problem).containsText("(Wrong user or password).");
+        cluster.node(0).http().anonymous().get("/v3/auth/user/list").expect(403);
+        assertThat(problem).containsText("(Not logged in).");
+        tab.page().getByText("中文").click();
+        try {
+            tab.sees("（未登录）。");
+        } finally {
+            tab.page().getByText("English").click();
+        }
+
+        tab.go("history?kind=refused").sees("Not logged in").sees("Wrong user or password");
+        assertThat(tab.page().locator("main")).not().containsText(Pattern.compile("user not found|expected"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0", "[0:0:0:0:0:0:0:0]"})
+    @Tag("long")
+    void aServerOnAllInterfacesIsNamedByTheAddressInTheBrowser(String wildcard) {
+        // This is what such a server advertises. Setting it keeps the test's ports on loopback.
+        try (TestServer server = TestServer.start("--registry.cluster.advertise=" + wildcard + ":8858");
+                Tab own = chromium.open(server, "en", "now")) {
+            AdminApi admin = AdminApi.of(server);
+            own.seesRow("First start", server.address());
+            admin.call("POST", "admin/cs/config?content=a&" + ENTRY);
+            admin.call("POST", "admin/ns/instance?serviceName=database&ip=127.0.1.8&port=5432&ephemeral=false");
+            try (Application shop = Application.connect(admin, "shop", "127.0.1.1")) {
+                shop.subscribe("database", "").listen("orders.yaml", "");
+                own.go("cluster?serviceName=database").seesRow("this member", server.address());
+                assertThat(own.row(server.address())).hasCount(2);
+                own.go("consumers?serviceName=database").seesRow("shop", server.address());
+                own.go("entry?" + ENTRY).seesRow("shop", server.address());
+                own.go("service?serviceName=database&tab=checks").sees(server.address());
+            }
+            assertThat(admin.values("admin/core/state/summary", "address")).containsExactly(wildcard + ":8858");
+        }
+    }
+
+    @Test
     void theNamespaceIsChosenByNameAndKeptInLinks() {
         Page page = tab.go("services").page();
         Locator selector = page.locator(".selector select");
@@ -370,7 +411,9 @@ class ConsoleIT extends BrowserSuite {
             }
             Page page = first.page();
             Locator menu = page.locator(".screens a");
-            assertThat(menu).hasText(new String[] {"Services", "Consumers", "Configuration", "History", "Access"});
+            assertThat(menu)
+                    .hasText(
+                            new String[] {"Services", "Consumers", "Configuration", "Namespaces", "History", "Access"});
             for (Locator item : menu.all()) {
                 item.click();
                 assertThat(page.locator("h1")).hasText(item.innerText());

@@ -216,6 +216,31 @@ class EditorIT extends BrowserSuite {
     }
 
     @Test
+    void anApplicationIsSetAndRemoved() {
+        edit("owned", "base");
+        Locator application = page.locator(".fields").getByLabel("Application");
+        application.fill(" shop ");
+        tab.click("Save");
+        assertThat(page.locator("dialog .detail")).hasText("Application none → shop");
+        confirm("owned");
+        assertThat(stored("owned", "appName")).isEqualTo("shop");
+
+        tab.click("Edit");
+        assertThat(application).hasValue("shop");
+        // The server would cut a longer name.
+        application.pressSequentially("x".repeat(61));
+        String longest = application.inputValue();
+        save("owned");
+        assertThat(stored("owned", "appName")).isEqualTo(longest).hasSize(64);
+
+        tab.click("Edit");
+        application.clear();
+        save("owned");
+        assertThat(List.of(stored("owned", "appName"), stored("owned", "content")))
+                .containsExactly("", "base");
+    }
+
+    @Test
     void aTextFromALaggingMemberIsReadAgain() {
         store("lagging", "old");
         String old = "{\"code\":0,\"data\":" + api.get("admin/cs/config?" + key("lagging")) + "}";

@@ -2,23 +2,33 @@ package io.registry.server.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.FilePayload;
+import io.registry.server.compat.NpmPackages;
 import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The screens about many configuration entries and about namespaces. */
 @Tag("console")
@@ -231,6 +241,98 @@ class EntriesIT extends BrowserSuite {
             assertThat(list.locator("main table button")).hasCount(0);
         }
         assertThat(api.values("admin/core/access/denials", "user")).doesNotContain("team");
+    }
+
+    @Test
+    void aRowLeadsToTheEditorIfTheUserMayWrite() {
+        api.reader("author", "rows:*:config/*");
+        api.call("POST", "auth/permission?action=w&role=author&resource=rows:MINE:config/*");
+        entries.publish("rows", "MINE/mine.yaml", "limit: 7", "");
+        entries.publish("rows", "OTHER/theirs.yaml", "limit: 8", "");
+        try (Tab own = chromium.open(api.server(), "en", "configuration?namespaceId=rows")) {
+            own.logIn("author", "author").seesRow("theirs.yaml", "Code example");
+            assertThat(own.row("theirs.yaml")).not().containsText("Edit");
+            own.row("mine.yaml").getByText("Edit").click();
+            assertThat(own.page().locator("h1")).hasText("Edit mine.yaml");
+            assertThat(own.page().locator(".ace_text-layer")).hasText("limit: 7");
+        }
+    }
+
+    @Test
+    void theCodeExamplesOfARowReadItsEntry(@TempDir Path home) throws Exception {
+        api.reader("learner", "samples:SHOP:config/*");
+        entries.publish("samples", "SHOP/pool", "size: 1", "&type=yaml");
+        tab.go("configuration?namespaceId=samples").seesRow("pool", "Code example");
+        tab.click("Code example").sees("Replace USER and PASSWORD").checkAccessibility("examples");
+        tab.checkLayout("examples", 390);
+        tab.checkLayout("examples", 1280);
+
+        assertThat(example("Spring Cloud Alibaba").lines())
+                .contains(
+                        "spring.cloud.nacos.server-addr=" + api.server().address(),
+                        "spring.cloud.nacos.username=learner",
+                        "spring.cloud.nacos.config.namespace=samples",
+                        "spring.cloud.nacos.config.file-extension=yaml",
+                        "spring.config.import=nacos:pool?group=SHOP");
+        assertThat(example("Spring Boot starter").lines())
+                .contains(
+                        "registry.client.server-addr=" + api.server().address(),
+                        "registry.client.username=learner",
+                        "registry.client.namespace=samples",
+                        "spring.config.import=registry:pool?group=SHOP");
+        assertThat(example("nacos-client")).contains("\"namespace\", \"samples\"", "(\"pool\", \"SHOP\", ");
+        String curl = example("curl").replace("curl ", "curl --noproxy '*' ");
+        assertThat(Program.assume("sh").output("-c", curl)).contains("size: 1");
+
+        Path source = Files.writeString(home.resolve("Example.java"), example("Java client"));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = System.getProperty("java.class.path");
+        followsTheEntry(
+                home,
+                new ProcessBuilder(
+                        java, "-XX:TieredStopAtLevel=1", "-Duser.home=" + home, "-cp", classPath, source.toString()));
+        ProcessBuilder node = Program.assume("node").with("-e", example("Node.js"));
+        node.environment().put("HOME", home.toString());
+        followsTheEntry(
+                home, node.directory(NpmPackages.install("nacos", "2.6.3").toFile()));
+    }
+
+    /** Returns an example of the open dialog, with the login filled in. */
+    private String example(String client) {
+        Locator choice = page.locator("dialog button:text-is('" + client + "')");
+        choice.click();
+        assertThat(choice).hasAttribute("aria-pressed", "true");
+        return page.locator("dialog pre").innerText().replaceAll("USER|PASSWORD", "learner");
+    }
+
+    private void followsTheEntry(Path directory, ProcessBuilder program) throws Exception {
+        File output = directory.resolve("output").toFile();
+        Process process =
+                program.redirectErrorStream(true).redirectOutput(output).start();
+        try {
+            for (String text : List.of("size: 1", "size: 2")) {
+                entries.publish("samples", "SHOP/pool", text, "");
+                Await.until(
+                        text,
+                        Duration.ofMinutes(2),
+                        () -> !process.isAlive() || contentOf(output).contains(text));
+                assertThat(contentOf(output)).contains(text);
+            }
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void namespacesAreInTheMenuAndKeepTheirLink() {
+        tab.go("services?namespaceId=public");
+        Locator item = page.locator(".menu a:has-text('Namespaces')");
+        item.click();
+        assertThat(page).hasURL(Pattern.compile("#/namespaces\\?namespaceId=public$"));
+        assertThat(page.locator("h1")).hasText("Namespaces");
+
+        tab.go("services").go("namespaces?search=public").seesRow("public", "It is always there");
+        assertThat(page.locator(".menu [aria-current]")).hasText("Namespaces");
     }
 
     @Test
