@@ -67,7 +67,7 @@ final class EstateRun {
         if (options.runs(Scenario.ESTATE)) {
             probes.prepare(
                     options.probes, clients.connect(target.server().members().size()));
-            phase("Cold start", shape.apps(), this::startAll);
+            phase("Cold start", shape.apps(), options.startSeconds == 0 ? this::startAll : this::arrive);
             for (int i = 0; i < options.redeployments; i++) {
                 phase("Redeployment", options.redeployed(), this::redeploy);
             }
@@ -124,12 +124,21 @@ final class EstateRun {
         });
     }
 
+    /** A slower server merges more pushes of a start that waits for it. At a fixed rate, all servers get the same work. */
+    private void arrive(IntConsumer onStart) throws InterruptedException {
+        startEvenly(IntStream.range(0, shape.apps()).boxed().toList(), options.startSeconds, onStart);
+    }
+
     private void redeploy(IntConsumer onStart) throws InterruptedException {
         List<Integer> apps =
                 new ArrayList<>(IntStream.range(0, shape.apps()).boxed().toList());
         Collections.shuffle(apps, new Random(0));
-        int count = options.redeployed();
-        long intervalNanos = TimeUnit.SECONDS.toNanos(options.redeploySeconds) / count;
+        startEvenly(apps.subList(0, options.redeployed()), options.redeploySeconds, onStart);
+    }
+
+    private void startEvenly(List<Integer> apps, int seconds, IntConsumer onStart) throws InterruptedException {
+        int count = apps.size();
+        long intervalNanos = TimeUnit.SECONDS.toNanos(seconds) / count;
         long beganNanos = System.nanoTime();
         List<CompletableFuture<?>> started = new ArrayList<>();
         for (int i = 0; i < count; i++) {

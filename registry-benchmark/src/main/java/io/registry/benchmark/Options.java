@@ -103,6 +103,13 @@ final class Options {
     int starting = 200;
 
     @Option(
+            names = "--start-seconds",
+            paramLabel = "N",
+            description = "time over which the applications of the cold start arrive evenly, however fast a server is;"
+                    + " 0 to start each as soon as --starting allows" + DEFAULT)
+    int startSeconds;
+
+    @Option(
             names = "--probes",
             paramLabel = "N",
             description = "timed additions, and as many removals, in each phase of the estate" + DEFAULT)
@@ -152,10 +159,11 @@ final class Options {
                 new Rule("--instances", instances, 1, Math.min(services, INSTANCES_MAX / Math.max(1, apps)), estates),
                 new Rule("--processes", processes, 1, Math.min(apps, 100), estates),
                 new Rule("--starting", starting, 1, 100_000, estates),
+                new Rule("--start-seconds", startSeconds, 0, 3600, List.of(ESTATE)),
                 new Rule("--probes", probes, 0, 1000, List.of(ESTATE)),
                 new Rule("--redeploy-percent", redeployPercent, 1, 100, List.of(ESTATE)),
                 new Rule("--redeploy-seconds", redeploySeconds, 0, 3600, List.of(ESTATE)),
-                new Rule("--redeployments", redeployments, 1, 1000, List.of(ESTATE)),
+                new Rule("--redeployments", redeployments, 0, 1000, List.of(ESTATE)),
                 new Rule("--idle-seconds", idleSeconds, 1, 3600, List.of(MEMORY)),
                 new Rule("--timeout-seconds", timeoutSeconds, 1, 3600, all))) {
             String shown = rule.option() + ": " + rule.value();
@@ -178,6 +186,9 @@ final class Options {
         if (!nearby.isEmpty() && (!runs(ESTATE) || probes > 0 || processes > 1)) {
             throw new IllegalArgumentException(
                     "--nearby (expected: only with the scenario estate, --probes 0 and one process)");
+        }
+        if (given.test("--starting") && startSeconds > 0) {
+            throw new IllegalArgumentException("--starting: " + starting + " (expected: not with --start-seconds)");
         }
         if (given.test("--warm-up-seconds") && warmUp == 0) {
             throw new IllegalArgumentException(
@@ -237,11 +248,12 @@ final class Options {
         }
         if (runs(ESTATE, MEMORY)) {
             parts.add("estate: " + apps + " applications, " + apps * instances + " instances, " + services
-                    + " services, " + follows + " subscriptions each, " + starting + " starting at once");
+                    + " services, " + follows + " subscriptions each, "
+                    + (startSeconds > 0 ? "arriving in " + startSeconds + " s" : starting + " starting at once"));
         }
         if (runs(ESTATE)) {
             parts.add("redeployment: " + redeployed() + " applications in " + redeploySeconds + " s"
-                    + (redeployments > 1 ? ", " + redeployments + " times" : ""));
+                    + (redeployments != 1 ? ", " + redeployments + " times" : ""));
             parts.add("probes: " + probes + " additions and removals in each phase");
         }
         return String.join("; ", parts);

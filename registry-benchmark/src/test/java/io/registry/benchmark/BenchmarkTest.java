@@ -25,6 +25,7 @@ class BenchmarkTest {
             --apps 0                  | --apps: 0 (expected: 1..100000)
             --services 5 --follows 6  | --follows: 6 (expected: 0..5)
             --scenarios calls --apps 7 | --apps: 7 (expected: only with a scenario of [estate, memory])
+            --starting 9 --start-seconds 5 | --starting: 9 (expected: not with --start-seconds)
             --scenarios all           | --scenarios
             --scenarios push --floor  | --floor (expected: only with the scenario calls)
             --login faulty=secret     | --login: *** (expected: NAME=USER:PASSWORD
@@ -94,6 +95,21 @@ class BenchmarkTest {
 
             assertThat(worker.problem()).contains("a subscriber of bench0 holds 0 instances (expected: 1)");
             assertThat(worker.traffic().toClients()).isPositive();
+        }
+    }
+
+    /** Sleeps bound the time only from below, so a busy machine cannot fail this. */
+    @Test
+    void aPacedStartTakesItsTimeThoughTheServerIsFaster() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.CONSTANT_LISTS)) {
+            Outcome outcome = Outcome.of("--scenarios estate --warm-up 0 --apps 10 --services 1 --follows 1 --probes 0"
+                    + " --redeployments 0 --start-seconds 2 " + server.argument());
+
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            assertThat(outcome.out()).contains("arriving in 2 s").doesNotContain("Redeployment");
+            assertThat(Double.valueOf(outcome.row("Cold start: until every list is right").get(0)))
+                    .isGreaterThanOrEqualTo(2);
+            assertThat(server.count("InstanceRequest")).isEqualTo(10);
         }
     }
 
