@@ -32,6 +32,7 @@ class ManualIT {
     @ValueSource(
             strings = {
                 "docs/security.md",
+                "docs/changing-secrets.md",
                 "docs/reference/access.md",
                 "README.md",
                 "README.zh.md",
