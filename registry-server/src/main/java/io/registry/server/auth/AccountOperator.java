@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,6 @@ public final class AccountOperator {
 
     /** Retries of a reset that lost a race. Few suffice, because each competing change must compute a hash first. */
     private static final int RESET_RETRIES_MAX = 10;
-
-    /** Each step of the cost doubles the time of a login, which anybody can make the server try. Nacos uses 10. */
-    private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-2])\\$[./A-Za-z0-9]{53}");
 
     private final PersistentLog log;
     private final PersistentStore store;
@@ -100,16 +96,7 @@ public final class AccountOperator {
      * @param overwrite whether an existing user gets that password; the administrator never does
      */
     public CompletionStage<@Nullable Void> importUser(String name, String hash, boolean overwrite) {
-        checkName("username", name);
-        if (name.equals(Account.ADMINISTRATOR)) {
-            throw invalid("username: " + name + " (expected: another user than the administrator)");
-        }
-        if (!BCRYPT.matcher(hash).matches()) {
-            throw invalid("passwordHash: of another form (expected: bcrypt with a cost from 4 to 12)");
-        }
-        if (passwords.matches(Account.ADMINISTRATOR, hash)) {
-            throw invalid("passwordHash: that of a well-known default (expected: that of another password)");
-        }
+        AccountChecks.checkImportedUser(name, hash, passwords);
         return log.whenCurrent(() -> overwrite && accounts().user(name) != null
                 ? replace(name, hash, presentHash(name), RESET_RETRIES_MAX)
                 : add(name, () -> hash));
@@ -264,7 +251,7 @@ public final class AccountOperator {
 
     /** Grants a permission. Its action is stored in canonical spelling. */
     public CompletionStage<@Nullable Void> grant(Permission asked) {
-        PermissionPattern.of(asked.resource(), asked.action());
+        AccountChecks.checkPermission(asked.resource(), asked.action());
         Permission permission = canonical(asked);
         checkBelow("permissions", accounts().permissions().size(), PERMISSIONS_MAX);
         return defineMapped(List.of(permission.role()))
