@@ -13,6 +13,7 @@ import {
   heading,
   icon,
   loaded,
+  memberName,
   notice,
   pager,
   permission,
@@ -240,7 +241,7 @@ const linkTable = links =>
   table(
     links,
     [
-      {title: t('member'), cell: link => link.member},
+      {title: t('member'), cell: link => memberName(link.member)},
       {
         title: t('state'),
         cell: link =>
