@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,31 @@ public class RealBeans {
     }
 
     record Checkout(Limit shop) {}
+
+    /** Keeps its properties, and has also copied from them. */
+    record Quota(Limit shop, String label) {}
+
+    /** Builds its pool in its callbacks. */
+    public static class Archive {
+        private volatile String url;
+        private volatile HikariDataSource pool;
+
+        public void setUrl(String url) {
+            this.url = url;
+        }
+
+        @PostConstruct
+        void open() {
+            HikariDataSource opened = new HikariDataSource();
+            opened.setJdbcUrl(url);
+            pool = opened;
+        }
+
+        @PreDestroy
+        void end() {
+            pool.close();
+        }
+    }
 
     record Banner(String text) {}
 
@@ -107,6 +133,17 @@ public class RealBeans {
     }
 
     @Bean
+    Quota quota(Limit partner) {
+        return new Quota(partner, partner.label);
+    }
+
+    @Bean
+    @ConfigurationProperties("archive")
+    Archive archive() {
+        return new Archive();
+    }
+
+    @Bean
     Banner banner(@Value("${banner}") String text) {
         return new Banner(text);
     }
@@ -152,10 +189,16 @@ public class RealBeans {
         return listener;
     }
 
+    static Connection connection(BeanFactory beans, String name) throws SQLException {
+        Object bean = beans.getBean(name);
+        return (bean instanceof Archive archive ? archive.pool : (DataSource) bean).getConnection();
+    }
+
     /** Returns a line for each bean, read where the value takes effect. */
     static List<String> values(BeanFactory beans) throws Exception {
         List<String> values = new ArrayList<>();
         values.add("checkout=" + beans.getBean(Checkout.class).shop.label);
+        values.add("quota=" + beans.getBean(Quota.class).label);
         values.add("banner=" + beans.getBean(Banner.class).text);
         values.add("listener=" + beans.getBean(Listener.class).backlog());
         beans.getBean("restClient", RestClient.class).mutate().defaultHeaders(all -> values.add("restClient=" + all));
@@ -164,8 +207,8 @@ public class RealBeans {
             values.add(name + "=" + pool.getCorePoolSize() + " to " + pool.getMaximumPoolSize());
         }
         values.add("jdkExecutor=" + beans.getBean("jdkExecutor", ThreadPoolExecutor.class).getCorePoolSize());
-        for (String name : List.of("dataSource", "scopedPool")) {
-            try (Connection connection = beans.getBean(name, DataSource.class).getConnection()) {
+        for (String name : List.of("dataSource", "scopedPool", "archive")) {
+            try (Connection connection = connection(beans, name)) {
                 values.add(name + "=" + connection.getMetaData().getURL());
             }
         }

@@ -29,7 +29,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -41,7 +40,7 @@ public class Trial {
 
     private static final List<String> EXECUTORS =
             List.of("executor", "jdkExecutor", "scopedExecutor", "applicationTaskExecutor");
-    private static final List<String> POOLS = List.of("dataSource", "scopedPool");
+    private static final List<String> POOLS = List.of("dataSource", "scopedPool", "archive");
     private static final String NAME = System.getProperty("spring.application.name");
     private static final String ENTRY = NAME + ".properties";
 
@@ -120,7 +119,7 @@ public class Trial {
             }
         }
         for (String name : POOLS) {
-            Connection connection = beans.getBean(name, DataSource.class).getConnection();
+            Connection connection = RealBeans.connection(beans, name);
             work.put(threads.submit(() -> changed.await(5, TimeUnit.MINUTES) && query(connection)), name);
         }
         Future<?> calls = threads.submit(() -> {
@@ -147,7 +146,7 @@ public class Trial {
     }
 
     private void call(BeanFactory beans) {
-        POOLS.forEach(name -> expect(name, () -> query(beans.getBean(name, DataSource.class).getConnection())));
+        POOLS.forEach(name -> expect(name, () -> query(RealBeans.connection(beans, name))));
         expect("listener", beans.getBean(RealBeans.Listener.class)::accepts);
         expect("eureka", () -> isListed(beans));
         expect("cache", () -> {

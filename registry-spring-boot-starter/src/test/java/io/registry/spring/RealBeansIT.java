@@ -38,6 +38,7 @@ class RealBeansIT {
             "executor",
             "jdkExecutor",
             "listener",
+            "quota",
             "restClient",
             "threadPoolTaskExecutorBuilder",
             "simpleAsyncTaskExecutorBuilder");
@@ -57,6 +58,7 @@ class RealBeansIT {
                 spring.datasource.url=jdbc:h2:mem:shopSIZE
                 spring.datasource.password=secretSIZE
                 scoped-pool.jdbc-url=jdbc:h2:mem:reportsSIZE
+                archive.url=jdbc:h2:mem:archiveSIZE
                 cache.timeout=SIZE00000
                 partner.limit=SIZE
                 backlog=SIZE0

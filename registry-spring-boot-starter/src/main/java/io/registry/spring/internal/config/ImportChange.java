@@ -4,6 +4,7 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import io.registry.spring.internal.refresh.BeanRefresh;
+import io.registry.spring.internal.refresh.ChildContexts;
 import io.registry.spring.internal.refresh.KeyReads;
 import io.registry.spring.internal.refresh.LogLevels;
 import io.registry.spring.internal.refresh.OutdatedBeans;
@@ -29,6 +30,7 @@ final class ImportChange {
     private final ImportSources sources;
     private final Environments environments;
     private final KeyReads reads;
+    private final ChildContexts children = new ChildContexts();
     private final OutdatedBeans outdated = new OutdatedBeans();
 
     /** Null without spring-cloud-context, and with {@code spring.cloud.refresh.enabled=false}. */
@@ -47,8 +49,13 @@ final class ImportChange {
         this.reads = new KeyReads(context);
         if (SpringCloud.PRESENT) {
             context.addBeanFactoryPostProcessor(
-                    factory -> beans = BeanRefresh.install(context, reads, levels, outdated));
+                    factory -> beans = BeanRefresh.install(context, reads, levels, children, outdated));
         }
+    }
+
+    void adopt(ConfigurableApplicationContext child) {
+        environments.adopt(child.getEnvironment());
+        children.add(child);
     }
 
     /** Returns the monitor that keeps Spring Cloud's own refresh from running meanwhile. */
@@ -115,6 +122,7 @@ final class ImportChange {
         BeanRefresh refresh = beans;
         // A lazy singleton that is first created during the change gets the new values.
         Map<String, Set<ConfigurationPropertyName>> readers = reads.readersOf(changes);
+        children.addReaders(changes, readers);
         if (refresh == null || changes.names().isEmpty()) {
             forth.run();
         } else {

@@ -55,7 +55,6 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
     private final Imports imports;
     private final ConfigurableApplicationContext context;
     private final ImportSources sources;
-    private final Environments environments;
     private final ImportChange change;
     private final ImportStatus status;
     private final ScheduledThreadPoolExecutor thread = Timers.named("registry-config-refresh");
@@ -72,8 +71,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         this.imports = imports;
         this.context = context;
         this.sources = new ImportSources(imports, files, context);
-        this.environments = new Environments(context.getEnvironment());
-        this.change = new ImportChange(imports, sources, environments, levels, context);
+        this.change = new ImportChange(imports, sources, new Environments(context.getEnvironment()), levels, context);
         this.status = new ImportStatus(imports.service());
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
@@ -101,7 +99,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                     // A child with imports of its own follows them itself.
                     && child.containsBean(STATUS_BEAN)
                     && status.equals(child.getBean(STATUS_BEAN))) {
-                environments.adopt(child.getEnvironment());
+                change.adopt(child);
             }
             return;
         }

@@ -45,27 +45,40 @@ public final class BeanRefresh {
     private final StagingScope scope;
     private final PropertiesBeans properties;
     private final LogLevels levels;
+    private final ChildContexts children;
     private final OutdatedBeans outdated;
     /** Properties beans that could not take a change. A later one would give them a mixture of two texts. */
     private final Set<String> frozen = new HashSet<>();
 
     private BeanRefresh(
-            ConfigurableApplicationContext context, StagingScope scope, LogLevels levels, OutdatedBeans outdated) {
+            ConfigurableApplicationContext context,
+            StagingScope scope,
+            PropertiesBeans properties,
+            LogLevels levels,
+            ChildContexts children,
+            OutdatedBeans outdated) {
         this.context = context;
         this.scope = scope;
-        this.properties = new PropertiesBeans(context, outdated);
+        this.properties = properties;
+        this.children = children;
         this.levels = levels;
         this.outdated = outdated;
     }
 
     /** Called before the beans are created. Returns null if the application has disabled refreshing. */
     public static @Nullable BeanRefresh install(
-            ConfigurableApplicationContext context, KeyReads reads, LogLevels levels, OutdatedBeans outdated) {
+            ConfigurableApplicationContext context,
+            KeyReads reads,
+            LogLevels levels,
+            ChildContexts children,
+            OutdatedBeans outdated) {
         if (!(context.getBeanFactory().getRegisteredScope(StagingScope.NAME) instanceof RefreshScope original)) {
             return null;
         }
-        StagingScope scope = new StagingScope(original, context, reads);
-        BeanRefresh refresh = new BeanRefresh(context, scope, levels, outdated);
+        DeferredClosing closing = DeferredClosing.of(context.getBeanFactory());
+        StagingScope scope = new StagingScope(original, context, reads, closing);
+        PropertiesBeans properties = new PropertiesBeans(context, children, closing, outdated);
+        BeanRefresh refresh = new BeanRefresh(context, scope, properties, levels, children, outdated);
         context.getBeanFactory().registerScope(StagingScope.NAME, scope);
         context.getBeanFactory().addBeanPostProcessor(new EurekaClients(() -> Thread.holdsLock(refresh)));
         return refresh;
@@ -201,7 +214,11 @@ public final class BeanRefresh {
         stages.scoped.report(outdated);
         Map<String, Set<ConfigurationPropertyName>> refreshed = new HashMap<>(stages.properties.updated());
         refreshed.putAll(stages.scoped.replaced());
-        refreshed.forEach((name, keys) -> Dependents.outdatedBy(name, context.getBeanFactory())
+        // Beans get a pool or an executor to work with it, and not for its values.
+        refreshed
+                .keySet()
+                .removeIf(name -> BeanTraits.isResource(context.getBean(name)) && !stages.properties.rebuilds(name));
+        refreshed.forEach((name, keys) -> Dependents.outdatedBy(name, context.getBeanFactory(), children)
                 .forEach(dependent -> outdated.add(dependent, keys)));
     }
 }

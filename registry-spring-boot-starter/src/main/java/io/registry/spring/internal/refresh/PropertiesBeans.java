@@ -4,6 +4,7 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -52,11 +53,29 @@ final class PropertiesBeans {
         }
     }
 
+    /** Which callbacks of a bean may run with a change. */
+    private enum Callbacks {
+        /** It has no destroy callback that would stop anything. */
+        BOTH,
+        /** All that it would stop are clients, which its initialization has built and can build again. */
+        INIT,
+        /** It has to wait for a restart. */
+        NONE
+    }
+
     private final ConfigurableApplicationContext context;
+    private final ChildContexts children;
+    private final DeferredClosing closing;
     private final OutdatedBeans outdated;
 
-    PropertiesBeans(ConfigurableApplicationContext context, OutdatedBeans outdated) {
+    PropertiesBeans(
+            ConfigurableApplicationContext context,
+            ChildContexts children,
+            DeferredClosing closing,
+            OutdatedBeans outdated) {
         this.context = context;
+        this.children = children;
+        this.closing = closing;
         this.outdated = outdated;
     }
 
@@ -88,15 +107,17 @@ final class PropertiesBeans {
             if (update.copy.properties().isEmpty()) {
                 return;
             }
-            ConfigurableListableBeanFactory beans = context.getBeanFactory();
-            if (BeanTraits.hasDestroyCallback(bean.instance) && BeanTraits.ownsResource(bean.instance, beans)) {
+            if (update.callbacks == Callbacks.NONE) {
                 waiting.add(bean);
                 return;
             }
             updates.put(bean.name, update);
             // Nothing shows whether a setter reaches what is already running, or what an init method has built.
-            if (BeanTraits.isResource(bean.instance)
-                    || beans.getMergedBeanDefinition(bean.name).getInitMethodName() != null) {
+            if ((update.callbacks == Callbacks.BOTH && BeanTraits.isResource(bean.instance))
+                    || context.getBeanFactory()
+                                    .getMergedBeanDefinition(bean.name)
+                                    .getInitMethodName()
+                            != null) {
                 waiting.add(bean);
             }
         }
@@ -108,8 +129,13 @@ final class PropertiesBeans {
             return updated;
         }
 
+        boolean rebuilds(String name) {
+            Update update = updates.get(name);
+            return update != null && update.callbacks == Callbacks.INIT;
+        }
+
         void apply() {
-            updates.values().forEach(update -> blaming(update.bean, update::apply));
+            updates.values().forEach(update -> blaming(update.bean, () -> update.apply(update.callbacks)));
         }
 
         boolean isVisible() {
@@ -133,8 +159,8 @@ final class PropertiesBeans {
                 Update undo = null;
                 try {
                     undo = new Update(bean, changes);
-                    if (touched) {
-                        undo.apply();
+                    if (update != null && touched) {
+                        undo.apply(update.callbacks);
                     }
                 } catch (RuntimeException e) {
                     log.warn(
@@ -145,7 +171,7 @@ final class PropertiesBeans {
                     if (restored) {
                         unable.add(bean.name);
                     }
-                    if (!restored || (touched && BeanTraits.hasDestroyCallback(bean.instance))) {
+                    if (!restored || (update != null && update.destroyed)) {
                         outdated.addPermanently(bean.name);
                     }
                 }
@@ -155,6 +181,9 @@ final class PropertiesBeans {
 
         void report() {
             waiting.forEach(bean -> outdated.add(bean.name, bean.keys()));
+            updates.values().stream()
+                    .filter(update -> update.oldClientsInUse)
+                    .forEach(update -> outdated.add(update.bean.name, update.bean.keys()));
             // Binding in place cannot bring back the default of a key that was removed.
             updates.forEach((name, update) -> {
                 if (update.copy.unreadable().stream().anyMatch(PropertiesBeans.this::isAbsent)) {
@@ -233,7 +262,11 @@ final class PropertiesBeans {
         private final Bean bean;
         private final Twins twins = new Twins(context.getBeanFactory());
         private final PropertyCopy copy;
+        private final References references = new References(context.getBeanFactory());
+        private final Callbacks callbacks;
         private boolean begun;
+        private boolean destroyed;
+        private boolean oldClientsInUse;
         private boolean copied;
 
         private Update(Bean bean, Changes changes) {
@@ -243,26 +276,81 @@ final class PropertiesBeans {
                 twins.inject(twin, bean.name);
                 bind(twin, bean.name);
                 this.copy = new PropertyCopy(changes, twin, bean.instance, bean.prefix);
+                this.callbacks = callbacks(twin);
             } finally {
                 // A factory method may return the same object each time.
-                if (twin != bean.instance) {
+                if (twin != bean.instance && closesOnlyItsOwn(twin)) {
                     twins.close(twin, bean.name);
                 }
             }
         }
 
+        /** A twin is not initialized, so no callback would build a resource again that it has too. */
+        private Callbacks callbacks(Object twin) {
+            Object instance = bean.instance;
+            if (!BeanTraits.hasDestroyCallback(instance)) {
+                return Callbacks.BOTH;
+            }
+            if (!new BeanCode(instance).mayStopSomething(BeanTraits.destroyCallbacks(instance))) {
+                // It may still stop a thread by a flag, or give back a client that is not its own.
+                return references.isOrHasResource(instance) ? Callbacks.NONE : Callbacks.BOTH;
+            }
+            Set<Object> resources = references.resourcesOf(instance);
+            boolean rebuilds = !BeanTraits.runs(instance)
+                    && !resources.isEmpty()
+                    && resources.stream().noneMatch(BeanTraits::runs)
+                    && references.resourcesOf(twin).isEmpty();
+            return rebuilds ? Callbacks.INIT : Callbacks.NONE;
+        }
+
+        /** Closing a twin must not stop what it shares with the bean, as through a static field. */
+        private boolean closesOnlyItsOwn(Object twin) {
+            if (!(twin instanceof AutoCloseable)
+                    || !new BeanCode(twin).mayStopSomething(BeanTraits.closer(twin).stream())) {
+                return true;
+            }
+            Set<Object> resources = references.resourcesOf(twin);
+            return !resources.isEmpty() && Collections.disjoint(resources, references.resourcesOf(bean.instance));
+        }
+
         /** Copies the values, and runs the bean's lifecycle callbacks as Spring Cloud's rebinding does. */
-        void apply() {
+        void apply(Callbacks allowed) {
             begun = true;
+            if (allowed == Callbacks.INIT) {
+                rebuild();
+                return;
+            }
+            destroyed = BeanTraits.hasDestroyCallback(bean.instance);
             twins.destroyBean(bean.instance);
             try {
-                copy.run();
-                if (!copy.unreadable().isEmpty()) {
-                    bind(bean.instance, bean.name);
-                }
-                copied = true;
+                copyValues();
             } finally {
                 twins.initializeBean(bean.instance, bean.name);
+            }
+        }
+
+        private void copyValues() {
+            copy.run();
+            if (!copy.unreadable().isEmpty()) {
+                bind(bean.instance, bean.name);
+            }
+            copied = true;
+        }
+
+        /** Builds the new clients beside the old ones, which callers keep if that fails. */
+        private void rebuild() {
+            Set<Object> clients = references.resourcesOf(bean.instance);
+            copyValues();
+            Runnable restoreFields = References.snapshot(bean.instance);
+            try {
+                twins.initializeBean(bean.instance, bean.name);
+            } catch (RuntimeException | Error e) {
+                clients.addAll(references.resourcesOf(bean.instance));
+                restoreFields.run();
+                throw e;
+            } finally {
+                oldClientsInUse = clients.removeAll(references.heldAround(bean.name, children));
+                clients.forEach(client -> closing.close(client, bean.name));
             }
         }
     }

@@ -2,6 +2,7 @@ package io.registry.spring.internal.refresh;
 
 import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -59,10 +60,14 @@ final class PropertyCopy {
     }
 
     private static Stream<ConfigurationPropertyName> keysOf(Field field) {
-        Value value = field.getAnnotation(Value.class);
-        return value == null || !field.trySetAccessible()
-                ? Stream.empty()
-                : PLACEHOLDER.matcher(value.value()).results().map(key -> PropertyValues.name(key.group(1)));
+        return field.isAnnotationPresent(Value.class) && field.trySetAccessible() ? keysIn(field) : Stream.empty();
+    }
+
+    /** Returns the keys that the {@code @Value} of a field, method or parameter names. */
+    static Stream<ConfigurationPropertyName> keysIn(AnnotatedElement element) {
+        return Stream.ofNullable(element.getAnnotation(Value.class))
+                .flatMap(value -> PLACEHOLDER.matcher(value.value()).results())
+                .map(key -> PropertyValues.name(key.group(1)));
     }
 
     /** Returns the changed properties. A key below the prefix need not belong to any. */

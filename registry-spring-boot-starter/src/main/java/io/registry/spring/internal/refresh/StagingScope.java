@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +32,6 @@ import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -60,9 +58,6 @@ final class StagingScope extends RefreshScope {
 
     /** Bounded, since a caller that waits for a change may hold a lock that the change needs. */
     private static final Duration CHANGE_AWAITED = Duration.ofSeconds(10);
-
-    /** How long a replaced pool stays open, since callers use a connection after the call that returned it. */
-    private static final Duration CONNECTIONS_AWAITED = Duration.ofMinutes(1);
 
     /** The innermost instance that this thread is creating. */
     private static final ThreadLocal<Instance> CREATING = new ThreadLocal<>();
@@ -102,31 +97,29 @@ final class StagingScope extends RefreshScope {
     private final RefreshScope original;
     private final ConfigurableListableBeanFactory beans;
     private final KeyReads reads;
+    private final DeferredClosing closing;
 
     /** The instance that callers last got. */
     private final Map<String, Instance> latest = new ConcurrentHashMap<>();
     /** Instances of a successful change, until the original scope asks for them. */
     private final Map<String, Instance> ready = new ConcurrentHashMap<>();
-    /** The destruction callbacks of replaced pools. */
-    private final Set<Runnable> deferred = ConcurrentHashMap.newKeySet();
     /** Keeps callers from creating an instance out of an environment that is on trial. */
     private final ReentrantReadWriteLock trial = new ReentrantReadWriteLock();
 
     private volatile @Nullable Stage stage;
 
-    StagingScope(RefreshScope original, ConfigurableApplicationContext context, KeyReads reads) {
+    StagingScope(
+            RefreshScope original, ConfigurableApplicationContext context, KeyReads reads, DeferredClosing closing) {
         this.original = original;
         this.beans = context.getBeanFactory();
         this.reads = reads;
+        this.closing = closing;
         reads.shareWith(key -> {
             Instance instance = CREATING.get();
             if (instance != null) {
                 instance.keys.add(key);
             }
         });
-        if (beans instanceof DefaultSingletonBeanRegistry registry) {
-            registry.registerDisposableBean(StagingScope.class.getName(), () -> deferred.forEach(this::runDeferred));
-        }
     }
 
     @Override
@@ -210,16 +203,8 @@ final class StagingScope extends RefreshScope {
         } else if (BeanTraits.lendsConnections(bean)) {
             Runnable callback = old.destruction.getAndSet(null);
             if (callback != null) {
-                deferred.add(callback);
-                CompletableFuture.delayedExecutor(CONNECTIONS_AWAITED.toMillis(), TimeUnit.MILLISECONDS)
-                        .execute(() -> runDeferred(callback));
+                closing.add(callback);
             }
-        }
-    }
-
-    private void runDeferred(Runnable callback) {
-        if (deferred.remove(callback)) {
-            callback.run();
         }
     }
 
@@ -348,7 +333,7 @@ final class StagingScope extends RefreshScope {
         boolean conflictsWithItself(String name, Throwable failure) {
             Instance old = latest.get(name);
             Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-            if (old == null || !(cause instanceof BindException || BeanTraits.ownsResource(old.bean, beans))) {
+            if (old == null || !(cause instanceof BindException || new References(beans).isOrHasResource(old.bean))) {
                 return false;
             }
             replaceable = name::equals;
