@@ -2,6 +2,7 @@ package io.registry.proto.codec;
 
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.Ack;
+import io.registry.proto.payload.BatchInstanceRequest;
 import io.registry.proto.payload.RequestPayload;
 import io.registry.proto.payload.ServerCheckRequest;
 
@@ -34,6 +35,11 @@ public final class PayloadDecoder {
             return new ServerCheckRequest();
         }
         return BodyParser.parse(envelope, reader::read);
+    }
+
+    /** Decodes the body as a batch registration, whatever type the envelope names. */
+    public static BatchInstanceRequest decodeAsBatch(Envelope envelope) throws MalformedBodyException {
+        return BodyParser.parse(envelope, body -> NamingBodies.read(body).toBatch());
     }
 
     /** Decodes the common fields of any acknowledgement or response. */

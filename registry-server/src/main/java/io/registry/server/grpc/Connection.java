@@ -210,6 +210,10 @@ final class Connection {
         return claims;
     }
 
+    boolean has(SdkFault fault) {
+        return fault.affects(claims.version());
+    }
+
     /** Writes to the push stream, if there is one. */
     void write(OutboundEnvelope message) {
         StreamWriter to = stream;

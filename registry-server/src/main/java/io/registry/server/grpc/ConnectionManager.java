@@ -32,6 +32,10 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionManager implements ClientResets {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionManager.class);
+
+    /** A reserved name, which no client has among its servers. */
+    private static final String UNKNOWN_HOST = "any-member.invalid";
+
     private final GrpcConfig.Limits limits;
     private final IpNetworks trustedProxies;
     private final ConnectionOperator operator;
@@ -234,11 +238,14 @@ public final class ConnectionManager implements ClientResets {
         connection.markDrained(nanos.getAsLong());
         counters.resets.increment();
         String request = Long.toString(requestIds.getAsLong());
+        // A client that insists on a target would have no server at all if this one stops and that one fails it.
+        boolean anyServer = connection.has(SdkFault.INSISTS_ON_TARGET) && (host == null || draining);
+        String target = anyServer ? UNKNOWN_HOST : host;
         connection.write(
-                host == null
+                target == null
                         ? pushes.connectReset(request)
                         : pushes.connectReset(
-                                request, host, port, connection.client().value()));
+                                request, target, port, connection.client().value()));
     }
 
     private void left(Connection connection, boolean mayReturn) {

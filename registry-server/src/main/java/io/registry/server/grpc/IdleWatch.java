@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * must acknowledge the probe itself, because a request does not prove that it reads. While the {@link OutboundBudget}
  * is exhausted, clients that do not read are closed without a probe and count as migrated.
  *
+ * <p>A client that {@linkplain SdkFault#LEAVES_CONNECTIONS_OPEN leaves connections open} must also have sent a
+ * request lately.
+ *
  * <p>Each scan visits every connection once; there are no per-connection timers.
  *
  * <p><b>Threading</b>: scans run on the timer, one at a time.

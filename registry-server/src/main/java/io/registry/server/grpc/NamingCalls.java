@@ -108,6 +108,16 @@ public final class NamingCalls {
 
     /** Replaces all instances that the connection publishes in the service. */
     CompletionStage<OutboundEnvelope> batch(Caller caller, BatchInstanceRequest request) {
+        return batch(caller, request, BATCH_REGISTERED);
+    }
+
+    /** Serves the batch of a client with {@link SdkFault#MISLABELS_BATCH}. */
+    CompletionStage<OutboundEnvelope> mislabeledBatch(Caller caller, BatchInstanceRequest request) {
+        return batch(caller, request, REGISTERED);
+    }
+
+    private CompletionStage<OutboundEnvelope> batch(
+            Caller caller, BatchInstanceRequest request, OutboundEnvelope success) {
         ServiceKey service = RequestChecks.service(request);
         if (!request.operation().equals(BatchInstanceRequest.BATCH_REGISTER)) {
             return CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.operation()));
@@ -125,7 +135,7 @@ public final class NamingCalls {
         }
         return connections
                 .registerBatch(caller.origin(), caller.client(), service, batch)
-                .thenApply(done -> BATCH_REGISTERED);
+                .thenApply(done -> success);
     }
 
     CompletionStage<OutboundEnvelope> persistent(Caller caller, PersistentInstanceRequest request) {

@@ -108,7 +108,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
             return catchUpWait.then(message, () -> serve(connection, message, compression));
         }
-        RequestTable.Row<?> row = RequestTable.find(type);
+        RequestTable.Row<?> row = RequestTable.find(connection, message);
         if (row == null) {
             counters.unknownTypes.increment();
             return now(Answers.noHandler());

@@ -141,6 +141,15 @@ final class RequestTable {
                     request -> pattern(request.pattern(), true),
                     ConfigRequests::fuzzyWatch));
 
+    /** Errors have the response type of a subscription, like those that are mapped by the envelope's type. */
+    private static final Row<BatchInstanceRequest> MISLABELED_BATCH = naming(
+            BatchInstanceRequest.TYPE,
+            "SubscribeServiceResponse",
+            PayloadDecoder::decodeAsBatch,
+            Rule.REGISTER,
+            RequestTable::service,
+            NamingCalls::mislabeledBatch);
+
     /**
      * One request type.
      *
@@ -170,6 +179,23 @@ final class RequestTable {
 
     static @Nullable Row<?> find(String type) {
         return ROWS.get(type);
+    }
+
+    /** Returns the row for what the client means by a message. */
+    static @Nullable Row<?> find(Connection connection, Envelope message) {
+        boolean mislabeled = message.type().equals(SubscribeServiceRequest.TYPE)
+                && connection.has(SdkFault.MISLABELS_BATCH)
+                && holdsBatch(message);
+        return mislabeled ? MISLABELED_BATCH : find(message.type());
+    }
+
+    private static boolean holdsBatch(Envelope message) {
+        try {
+            return PayloadDecoder.decodeAsBatch(message).operation().equals(BatchInstanceRequest.BATCH_REGISTER);
+        } catch (MalformedBodyException e) {
+            // The subscription's row reads the same fields, and reports the defect.
+            return false;
+        }
     }
 
     static Set<String> types() {

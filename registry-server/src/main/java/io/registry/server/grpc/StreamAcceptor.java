@@ -11,6 +11,7 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import io.registry.proto.payload.Ack;
 import io.registry.proto.payload.ConnectionSetupRequest;
 import io.registry.server.core.command.ConnectionOperator;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
 
     /** Any push id of this length fits a long. */
     private static final int DIGITS_MAX = 18;
+
+    /** After this time without a request, a client with {@link SdkFault#LEAVES_CONNECTIONS_OPEN} has left. */
+    private static final Duration ABANDONED_AFTER = Duration.ofSeconds(15);
 
     private final ConnectionSetup setup;
     private final ConnectionManager manager;
@@ -78,13 +82,18 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
             counters.malformed.increment();
             return;
         }
-        connection.active(nanos.getAsLong());
+        long now = nanos.getAsLong();
+        if (!connection.has(SdkFault.LEAVES_CONNECTIONS_OPEN)) {
+            connection.active(now);
+        }
         long id = number(ack.requestId());
         if (id == 0) {
             return;
         }
         if (id == connection.probe()) {
-            connection.probe(0);
+            if (now - connection.activeNanos() < ABANDONED_AFTER.toNanos()) {
+                connection.probe(0);
+            }
             return;
         }
         (ack.succeeded() ? counters.acks : counters.failedAcks).increment();

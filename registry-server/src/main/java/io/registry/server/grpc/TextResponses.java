@@ -23,6 +23,21 @@ final class TextResponses {
 
     private static final byte[] GAP = {};
 
+    /** The ways in which one text is sent. */
+    private enum Form {
+        PLAIN,
+        GZIP,
+        PLAIN_WITHOUT_TAG,
+        GZIP_WITHOUT_TAG;
+
+        static Form of(ListCompression compression, boolean withoutTag) {
+            if (compression == ListCompression.GZIP) {
+                return withoutTag ? GZIP_WITHOUT_TAG : GZIP;
+            }
+            return withoutTag ? PLAIN_WITHOUT_TAG : PLAIN;
+        }
+    }
+
     private record Encoded(OutboundEnvelope message, int plainBytes) {}
 
     private final EncodedTexts<Encoded> cache;
@@ -32,18 +47,19 @@ final class TextResponses {
     }
 
     OutboundEnvelope of(Caller caller, ConfigKey key, Served served) {
-        Encoded encoded = get(key, served, caller.compression());
+        boolean withoutTag = served.tag() != null && caller.connection().has(SdkFault.REJECTS_TAG);
+        Encoded encoded = get(key, served, caller.compression(), withoutTag);
         // A client's limit applies after decompression, so RequestAcceptor must see the full size to refuse it.
         return encoded.plainBytes() > caller.connection().limit().bytes()
-                ? get(key, served, ListCompression.NONE).message()
+                ? get(key, served, ListCompression.NONE, withoutTag).message()
                 : encoded.message();
     }
 
-    private Encoded get(ConfigKey key, Served served, ListCompression compression) {
-        return cache.get(key, served, compression, () -> encode(served, compression));
+    private Encoded get(ConfigKey key, Served served, ListCompression compression, boolean withoutTag) {
+        return cache.get(key, served, Form.of(compression, withoutTag), () -> encode(served, compression, withoutTag));
     }
 
-    private static Encoded encode(Served served, ListCompression compression) {
+    private static Encoded encode(Served served, ListCompression compression, boolean withoutTag) {
         ConfigEntry entry = served.entry();
         OutboundEnvelope plain = ConfigAnswers.query(
                 entry.text(),
@@ -52,7 +68,7 @@ final class TextResponses {
                 entry.encryptedDataKey(),
                 served.changedMillis(),
                 served.isBeta(),
-                served.tag());
+                withoutTag ? null : served.tag());
         if (entry.content().length() < Deflated.PLAIN_BYTES_MIN) {
             return new Encoded(plain, plain.size());
         }

@@ -152,6 +152,23 @@ class ConnectionManagerTest {
         assertThat(node.core.shown(SERVICE)).isEmpty();
     }
 
+    /** Go's client would try only the first of its servers with the target's address, which can be the stopping one. */
+    @Test
+    void stoppingNodeLetsGoChooseAnyServer() {
+        GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
+        GrpcFixture.Client other = node.connect();
+        Connection go = node.open();
+        GrpcFixture.Stream stream = node.stream(go);
+        stream.say("ConnectionSetupRequest", "{\"clientVersion\":\"Nacos-Go-Client:v2.3.5\",\"labels\":{}}");
+
+        node.manager.rejectNewClients();
+        node.manager.reset(go.client(), "127.0.0.1", 8858);
+        node.manager.reset(other.connection().client(), "127.0.0.1", 8858);
+
+        assertThat(stream.lastBody()).contains("\"serverIp\":\"any-member.invalid\"");
+        assertThat(other.stream().lastBody()).contains("\"serverIp\":\"127.0.0.1\"");
+    }
+
     @Test
     void stoppingNodeTellsItsClientsAndTakesNoNewOnes() {
         GrpcFixture node = new GrpcFixture(GrpcConfig.Limits.DEFAULTS);
