@@ -17,6 +17,7 @@ import io.registry.server.net.ip.CallerAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,6 +62,7 @@ final class Connection {
     private final OutboundResponses answers;
     private final UnreadResponses.Backlog backlog = new UnreadResponses.Backlog();
     private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
+    private final CompletableFuture<Boolean> setupWait = new CompletableFuture<>();
     private volatile @Nullable StreamWriter stream;
     private volatile Origin origin;
     private volatile String application = "";
@@ -142,6 +144,11 @@ final class Connection {
 
     State end() {
         return Objects.requireNonNull(state.getAndSet(State.GONE));
+    }
+
+    /** Completes with true at the setup, or with false once {@link SetupWait} has given up. */
+    CompletableFuture<Boolean> setupWait() {
+        return setupWait;
     }
 
     /** Must be called before JOINING ends. */

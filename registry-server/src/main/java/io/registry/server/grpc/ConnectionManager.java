@@ -163,6 +163,7 @@ public final class ConnectionManager implements ClientResets {
         if (!connection.move(State.JOINING, State.REGISTERED)) {
             left(connection, false);
         }
+        connection.setupWait().complete(true);
         return null;
     }
 

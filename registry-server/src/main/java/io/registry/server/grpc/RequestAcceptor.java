@@ -53,6 +53,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private final LongSupplier nanos;
     private final RateLimitedLog failureLog;
     private final KeyWait keyWait = new KeyWait();
+    private final SetupWait setupWait = new SetupWait();
     private final CatchUpWait catchUpWait;
 
     RequestAcceptor(
@@ -114,8 +115,13 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(Answers.noHandler());
         }
         if (!connection.registered()) {
-            counters.unregistered.increment();
             manager.proxies().onUnregisteredRequest(connection);
+            CompletionStage<OutboundEnvelope> later =
+                    setupWait.retry(connection, message, () -> serve(connection, message, compression));
+            if (later != null) {
+                return later;
+            }
+            counters.unregistered.increment();
             return now(Answers.unregistered());
         }
         connection.proxyEvidence().sentRequest = true;

@@ -3,6 +3,7 @@ package io.registry.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.LogCapture;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +54,7 @@ class SplitProxyDetectorTest {
         setUp(idleNeighbour);
         Connection racing = checked(node.open());
 
-        assertUnregistered(racing);
+        node.begin(racing, "HealthCheckRequest", "{}");
         setUp(racing);
         node.manager.closed(racing);
         node.manager.closed(idleNeighbour);
@@ -91,6 +92,11 @@ class SplitProxyDetectorTest {
     }
 
     private void assertUnregistered(Connection connection) {
-        assertThat(node.request(connection, "InstanceRequest")).contains("Connection is unregistered.");
+        FakeCall call = node.begin(connection, "InstanceRequest", "{}");
+        // The wait for the setup runs on real time.
+        connection.setupWait().complete(false);
+        assertThat(call.sent.get(0).joinedBody())
+                .asString(StandardCharsets.UTF_8)
+                .contains("Connection is unregistered.");
     }
 }

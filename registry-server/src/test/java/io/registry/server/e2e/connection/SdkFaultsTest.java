@@ -18,6 +18,7 @@ import io.registry.server.testkit.Unique;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -151,6 +152,30 @@ class SdkFaultsTest {
                     () -> current.query("svc").addresses().equals(List.of("127.0.0.1:2")));
 
             assertThat(left.connection().awaitEnd(SOON).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        }
+    }
+
+    /** C#'s client does not wait for its setup. After a single 301 it goes on working, but never reconnects again. */
+    @Test
+    void aRequestThatOvertakesItsSetupIsServed() {
+        try (SdkConnection connection = SdkConnection.open(server.port())) {
+            connection.check();
+            CompletableFuture<Message> early = connection.requestAsync("HealthCheckRequest", "{}");
+            // The server reads the calls of a connection in order, so it now has the early one.
+            connection.check();
+
+            connection.setup("{\"clientVersion\":\"" + CSHARP + "\",\"labels\":{}}");
+
+            ok("HealthCheckResponse", early.join());
+        }
+    }
+
+    @Test
+    void aRequestWhoseSetupNeverComesIsRefused() {
+        try (SdkConnection connection = SdkConnection.open(server.port())) {
+            connection.check();
+
+            refused("ErrorResponse", 301, connection.healthCheck());
         }
     }
 
