@@ -29,7 +29,9 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 final class CertificateTrial {
 
     private enum Check {
-        VALIDITY,
+        OWN_VALIDITY,
+        ISSUERS_VALIDITY,
+        ISSUER,
         SERVER_USAGE,
         MEMBERS,
         OWN_ADDRESS
@@ -86,7 +88,7 @@ final class CertificateTrial {
         }
         checkIntermediate(current, next);
         List<String> hosts = hosts(current.own());
-        if (!hosts.isEmpty() && hosts.stream().noneMatch(each -> covers(next, each.replace('*', 'a')))) {
+        if (!hosts.isEmpty() && hosts.stream().noneMatch(each -> covers(next, each))) {
             throw new IOException(fault("for " + hosts(next.own()), "for at least one of " + hosts));
         }
     }
@@ -98,8 +100,16 @@ final class CertificateTrial {
             Instant until = each.getNotAfter().toInstant();
             if (now.isBefore(from) || now.isAfter(until)) {
                 String found = each.getSubjectX500Principal() + " is valid from " + from + " until " + until;
-                failures.putIfAbsent(Check.VALIDITY, fault(found, "valid now"));
+                failures.putIfAbsent(
+                        each.equals(files.own()) ? Check.OWN_VALIDITY : Check.ISSUERS_VALIDITY,
+                        fault(found, "valid now"));
             }
+        }
+        if (files.chain().size() > 1
+                && files.chain().stream().noneMatch(each -> TlsFiles.Loaded.hasSigned(each, files.own()))) {
+            String found =
+                    "followed by a certificate of " + files.own().getIssuerX500Principal() + " that has not signed it";
+            failures.put(Check.ISSUER, fault(found, "the chain that was issued with it"));
         }
         boolean[] keyUsage = files.own().getKeyUsage();
         if (!permits(files.own(), SERVER_AUTH)) {
@@ -142,9 +152,13 @@ final class CertificateTrial {
         }
     }
 
+    /** The JDK matches no name with an underscore or a final dot, but other clients do. */
     private static boolean covers(TlsFiles.Loaded files, String name) {
+        if (hosts(files.own()).stream().anyMatch(name::equalsIgnoreCase)) {
+            return true;
+        }
         SslBundle trusting = SslBundle.of(new PemSslStoreBundle(null, PemSslStore.of(List.of(files.own()), null)));
-        return handshake(trusting, files.bundle(), name, false) == null;
+        return handshake(trusting, files.bundle(), name.replace('*', 'a'), false) == null;
     }
 
     private static boolean permits(X509Certificate certificate, String usage) {

@@ -54,7 +54,7 @@ final class TlsFiles {
                     .orElseThrow();
         }
 
-        private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
             try {
                 certificate.verify(authority.getPublicKey());
                 return true;

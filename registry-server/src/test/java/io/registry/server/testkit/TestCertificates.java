@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslManagerBundle;
@@ -119,9 +120,11 @@ public final class TestCertificates {
         return sign(name, ELLIPTIC, options);
     }
 
-    /** Makes an authority below this one. */
-    public TestCertificates intermediate(String name) {
-        issueWith(name, "-ext", "bc:c");
+    /** Makes an authority below this one, with further options of keytool. */
+    public TestCertificates intermediate(String name, String... options) {
+        issueWith(
+                name,
+                Stream.concat(Stream.of("-ext", "bc:c"), Stream.of(options)).toArray(String[]::new));
         return new TestCertificates(directory, name);
     }
 

@@ -1,5 +1,6 @@
 package io.registry.server.e2e.access;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.AnyCertificate;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +84,48 @@ class CertificateRenewalTest {
             awaitShown(server, "CN=fewer");
             authority.issueWith("wildcard", "-ext", "san=dns:*.example.test").copyTo(inUse);
             awaitShown(server, "CN=wildcard");
+        }
+    }
+
+    /** Docker Compose makes such names. The JDK matches none of them, but curl and Go do. */
+    @Test
+    void aNameWithAnUnderscoreCanBeRenewed() {
+        // keytool takes this name only in the encoded form of the extension.
+        String names = "2.5.29.17=300c820a" + HexFormat.of().formatHex("registry_1".getBytes(US_ASCII));
+        authority.issueWith("working", "-ext", names).copyTo(inUse);
+        try (TestServer server = TestServer.start(options())) {
+            authority.issueWith("renewed", "-ext", names).copyTo(inUse);
+
+            awaitShown(server, "CN=renewed");
+        }
+    }
+
+    /** The authority has a new key under its old name, and the renewal still appends its former certificate. */
+    @Test
+    void theIntermediateMustBeTheOneThatHasSigned() throws IOException {
+        authority.intermediate("issuer").issue("working").copyTo(inUse);
+        Pair renewed = TestCertificates.in(Files.createDirectory(directory.resolve("next")))
+                .intermediate("issuer")
+                .issue("renewed");
+        String chain = Files.readString(renewed.certificate());
+        Files.writeString(
+                renewed.certificate(),
+                chain.substring(0, chain.indexOf("-----BEGIN", 1)) + Files.readString(directory.resolve("issuer.pem")));
+        try (TestServer server = TestServer.start(options())) {
+            renewed.copyTo(inUse);
+
+            assertKept(server, "followed by a certificate of CN=issuer that has not signed it");
+        }
+    }
+
+    /** Clients that trust the issuer itself, or a later certificate of it, accept such a chain. */
+    @Test
+    void anExpiredIssuerInTheChainDoesNotExcuseAnExpiredRenewal() {
+        authority.intermediate("issuer", "-startdate", "-3d").issue("working").copyTo(inUse);
+        try (TestServer server = TestServer.start(options())) {
+            authority.issueWith("old", "-ext", NAMES, "-startdate", "-3d").copyTo(inUse);
+
+            assertKept(server, "CN=old is valid from");
         }
     }
 
