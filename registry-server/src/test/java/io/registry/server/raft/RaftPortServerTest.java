@@ -76,6 +76,26 @@ class RaftPortServerTest {
                 .hasMessageContaining("registry.cluster.secret");
     }
 
+    /** A starting member that is short of CPU runs into such timeouts, and must not turn ready because of them. */
+    @Test
+    void aHandshakeThatTimesOutDoesNotEndARefusal() throws IOException {
+        PeerSecret wrong = new PeerSecret("test", "another secret of the tests");
+        try (RaftPortClient client = new RaftPortClient(address, wrong, null, GroupFixture.blankNode())) {
+            assertThatThrownBy(() -> client.call(1, QUESTION, PATIENCE_MILLIS))
+                    .hasMessageContaining("registry.cluster.secret");
+            server.close();
+            try (ServerSocket silent = new ServerSocket()) {
+                silent.setReuseAddress(true);
+                silent.bind(address);
+
+                assertThatThrownBy(() -> client.call(1, QUESTION, PATIENCE_MILLIS))
+                        .hasMessageContaining("no handshake");
+            }
+
+            assertThat(client.refusal()).contains("registry.cluster.secret");
+        }
+    }
+
     @Test
     void thePortIsFreeOnceItIsClosed() throws IOException {
         for (int i = 0; i < 20; i++) {

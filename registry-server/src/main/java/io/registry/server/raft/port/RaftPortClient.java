@@ -120,7 +120,10 @@ public final class RaftPortClient implements Closeable {
         return exchange(answering, kind, request.get(), millis);
     }
 
-    /** Returns why the latest handshake was refused, for a secret or a certificate; null after any other outcome. */
+    /**
+     * Returns why the latest handshake was refused, for a secret or a certificate; null after any other outcome. One that
+     * has timed out does not count, because a lack of CPU on either side is enough for that.
+     */
     public @Nullable String refusal() {
         return refusal;
     }
@@ -133,7 +136,9 @@ public final class RaftPortClient implements Closeable {
         } catch (ForeignNode e) {
             throw e;
         } catch (IOException e) {
-            refusal = e instanceof RaftPortSocket.HandshakeRefused ? e.getMessage() : null;
+            if (!(e instanceof RaftPortSocket.Overdue)) {
+                refusal = e instanceof RaftPortSocket.HandshakeRefused ? e.getMessage() : null;
+            }
             throw new Unreached(e);
         }
     }

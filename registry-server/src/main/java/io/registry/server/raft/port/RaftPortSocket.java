@@ -53,6 +53,16 @@ public final class RaftPortSocket implements Closeable {
         }
     }
 
+    /** The connection was made, and a step on it has taken too long. */
+    static final class Overdue extends SocketTimeoutException {
+
+        private static final long serialVersionUID = 1L;
+
+        private Overdue(String message) {
+            super(message);
+        }
+    }
+
     /** Holds a batch that ends with the largest entry. Members that know only small entries accept 8 MB. */
     public static final int FRAME_BYTES_MAX = 16 << 20;
 
@@ -151,7 +161,7 @@ public final class RaftPortSocket implements Closeable {
                 throw e;
             }
         }
-        throw new SocketTimeoutException(what + " within " + millis + " ms");
+        throw new Overdue(what + " within " + millis + " ms");
     }
 
     private static void end(Socket socket) {
