@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -435,6 +440,80 @@ class FreshStartIT extends WithImports {
         }
     }
 
+    record Facade(Rebuilding lender) {}
+
+    static class LendingFurther {
+        @Bean
+        @ConfigurationProperties("shop")
+        Rebuilding first() {
+            return new Rebuilding();
+        }
+
+        @Bean
+        Facade facade(Rebuilding first) {
+            return new Facade(first);
+        }
+
+        @Bean
+        Probe behindFacade(Facade facade) {
+            return facade.lender().client()::call;
+        }
+
+        @Bean
+        @ConfigurationProperties("shop")
+        Rebuilding second() {
+            return new Rebuilding();
+        }
+
+        /** Like the clients that libraries make of an interface. */
+        @Bean
+        Probe behindProxy(Rebuilding second) {
+            Probe target = second.client()::call;
+            return (Probe) Proxy.newProxyInstance(
+                    Probe.class.getClassLoader(),
+                    new Class<?>[] {Probe.class},
+                    (proxy, method, arguments) -> method.invoke(target, arguments));
+        }
+    }
+
+    /** Its destroy callback also ends a job, which a second initialization would otherwise double. */
+    @SuppressWarnings("NullAway.Init") // the callback sets the job
+    static class Polling extends Rebuilding {
+        private final ScheduledExecutorService scheduler;
+        private Future<?> job;
+
+        Polling(ScheduledExecutorService scheduler) {
+            this.scheduler = scheduler;
+        }
+
+        @Override
+        void open() {
+            super.open();
+            job = scheduler.scheduleAtFixedRate(this::get, 1, 1, TimeUnit.HOURS);
+        }
+
+        @Override
+        void end() {
+            job.cancel(false);
+            super.end();
+        }
+    }
+
+    static class Jobs {
+        @Bean
+        ScheduledThreadPoolExecutor scheduler() {
+            ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
+            scheduler.setRemoveOnCancelPolicy(true);
+            return scheduler;
+        }
+
+        @Bean
+        @ConfigurationProperties("shop")
+        Limit polling(ScheduledThreadPoolExecutor scheduler) {
+            return new Polling(scheduler);
+        }
+    }
+
     @EnableConfigurationProperties(FeignClientProperties.class)
     static class Feign {}
 
@@ -553,5 +632,30 @@ class FreshStartIT extends WithImports {
 
         app.context().close();
         assertThat(old.closed).isFalse();
+    }
+
+    @Test
+    void anOldClientBehindAThirdBeanOrAProxyIsNeverClosed() {
+        App app = running(LendingFurther.class);
+        List<Client> old = app.context().getBeansOfType(Rebuilding.class).values().stream()
+                .map(Rebuilding::client)
+                .toList();
+
+        List<Object> named = change(app, "shop.limit=3");
+
+        app.context().close();
+        assertThat(old).extracting(client -> client.closed).containsExactly(false, false);
+        assertThat(named).contains("first", "second");
+    }
+
+    @Test
+    void aBeanWaitsIfItsDestroyCallbackEndsAJobBesideItsClient() {
+        App app = running(Jobs.class);
+
+        List<Object> named = change(app, "shop.limit=3");
+
+        assertThat(app.context().getBean(ScheduledThreadPoolExecutor.class).getQueue())
+                .hasSize(1);
+        assertThat(named).containsExactly("polling");
     }
 }

@@ -42,6 +42,8 @@ final class BeanCode {
     private static final Pattern NOT_READ = Pattern.compile("(java/|jdk/|sun/|\\[).*");
     private static final Pattern STOPPING = Pattern.compile(
             "java/util/Timer\\.cancel|.*\\.(close|shutdown|stop|destroy|dispose|disconnect|interrupt).*");
+    private static final Pattern WITHDRAWING =
+            Pattern.compile("(cancel|unregister|deregister|unsubscribe|remove.*Listener).*");
     private static final Pattern CREATING = Pattern.compile(
             "<init>|afterPropertiesSet|afterSingletonsInstantiated|L.*/(PostConstruct|Autowired|Inject|Resource);");
 
@@ -93,7 +95,7 @@ final class BeanCode {
                     used -> sourceTypes.contains(used.owner) && !used.name.equals("<init>"),
                     called -> creators.contains(called.owner)
                             || sourceTypes.stream().anyMatch(each -> called.descriptor.contains("L" + each + ";")));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | RuntimeException e) {
             return inDoubt(e);
         }
     }
@@ -107,11 +109,24 @@ final class BeanCode {
                             && !ownTypes.contains(used.owner)
                             && STOPPING.matcher(used.owner + "." + used.name).matches(),
                     called -> true);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | RuntimeException e) {
             return inDoubt(e);
         }
     }
 
+    /** Whether these methods of the bean cancel a job or a subscription. What its clients do inside does not count. */
+    boolean mayWithdrawSomething(Stream<Method> methods) {
+        try {
+            return reaches(
+                    methods.map(Member::of).toList(),
+                    used -> used.isMethod() && WITHDRAWING.matcher(used.name).matches(),
+                    called -> ownTypes.contains(called.owner));
+        } catch (IOException | RuntimeException e) {
+            return inDoubt(e);
+        }
+    }
+
+    /** ASM reports a garbled class file with any runtime exception. */
     private boolean inDoubt(Exception failure) {
         log.debug("cannot read the code that {} runs", type.getName(), failure);
         return true;

@@ -291,7 +291,8 @@ final class PropertiesBeans {
             if (!BeanTraits.hasDestroyCallback(instance)) {
                 return Callbacks.BOTH;
             }
-            if (!new BeanCode(instance).mayStopSomething(BeanTraits.destroyCallbacks(instance))) {
+            BeanCode code = new BeanCode(instance);
+            if (!code.mayStopSomething(BeanTraits.destroyCallbacks(instance))) {
                 // It may still stop a thread by a flag, or give back a client that is not its own.
                 return references.isOrHasResource(instance) ? Callbacks.NONE : Callbacks.BOTH;
             }
@@ -299,7 +300,8 @@ final class PropertiesBeans {
             boolean rebuilds = !BeanTraits.runs(instance)
                     && !resources.isEmpty()
                     && resources.stream().noneMatch(BeanTraits::runs)
-                    && references.resourcesOf(twin).isEmpty();
+                    && references.resourcesOf(twin).isEmpty()
+                    && !code.mayWithdrawSomething(BeanTraits.destroyCallbacks(instance));
             return rebuilds ? Callbacks.INIT : Callbacks.NONE;
         }
 

@@ -2,11 +2,13 @@ package io.registry.spring.internal.refresh;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,27 +65,40 @@ final class References {
                 || !resourcesOf(bean).isEmpty();
     }
 
-    /** Returns the resources of a bean, without those inside them. */
+    /** Returns the resources of a bean, without those inside them or behind a proxy, which are a library's. */
     Set<Object> resourcesOf(Object bean) {
-        Set<Object> held =
-                reachable(bean, Integer.MAX_VALUE, each -> !singletons.contains(each) && !BeanTraits.isResource(each));
+        Set<Object> held = reachable(
+                bean,
+                Integer.MAX_VALUE,
+                each -> !singletons.contains(each)
+                        && !BeanTraits.isResource(each)
+                        && !Proxy.isProxyClass(each.getClass()));
         held.removeIf(
                 each -> each == BeanTraits.target(bean) || singletons.contains(each) || !BeanTraits.isResource(each));
         return held;
     }
 
-    /** Returns all that is held by a bean, by those that it uses and by those that use it. */
+    /** Returns all that is held by a bean, by those that it uses and by those that use it, also through others. */
     Set<Object> heldAround(String name, ChildContexts children) {
         Set<Object> held = identitySet();
         Stream.concat(
                         Stream.concat(Stream.of(name), Stream.of(beans.getDependenciesForBean(name)))
                                 .map(beans::getSingleton),
                         children.factoriesSeeing(name, beans)
-                                .flatMap(factory -> Stream.of(factory.getDependentBeans(name))
+                                .flatMap(factory -> usersOf(name, factory, new HashSet<>()).stream()
                                         .map(factory::getSingleton)))
                 .filter(Objects::nonNull)
                 .forEach(bean -> held.addAll(reachable(bean, Integer.MAX_VALUE, each -> !singletons.contains(each))));
         return held;
+    }
+
+    private static Set<String> usersOf(String name, ConfigurableListableBeanFactory factory, Set<String> found) {
+        for (String user : factory.getDependentBeans(name)) {
+            if (found.add(user)) {
+                usersOf(user, factory, found);
+            }
+        }
+        return found;
     }
 
     /** Returns an action that gives the fields of a bean the values that they have now. */
@@ -122,6 +137,8 @@ final class References {
                 Optional.ofNullable(reference.get()).ifPresent(values::add);
             } else if (from instanceof Optional<?> optional) {
                 optional.ifPresent(values::add);
+            } else if (Proxy.isProxyClass(from.getClass())) {
+                values.add(Proxy.getInvocationHandler(from));
             } else if (from instanceof Object[] array) {
                 Arrays.stream(array).limit(ELEMENTS_MAX).forEach(values::add);
             } else if (ofJdk && from instanceof Map<?, ?> map) {

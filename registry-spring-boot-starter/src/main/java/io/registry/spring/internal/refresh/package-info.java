@@ -14,7 +14,7 @@
  * <p>It assumes that Spring Cloud recognizes the refresh scope by its class, that its {@code ContextRefresher} locks
  * itself, and that it rebinds all beans only for an event whose source is the context or its keys. It also assumes
  * that Spring Boot first reads {@code logging.level} after it has loaded the configuration of the logging system. It
- * reads bytecode with the ASM that Spring contains, which knows every class file that Spring can load.
+ * reads bytecode with the ASM that Spring contains, and assumes the worst of a class that it cannot read.
  *
  * <p>Internal: may change in any release.
  */
