@@ -255,7 +255,42 @@ class FreshStartIT extends WithImports {
         }
     }
 
+    interface Pools {
+        void release();
+    }
+
+    static class InOtherBean extends Limit {
+        private final Pools pools;
+
+        InOtherBean(Pools pools) {
+            this.pools = pools;
+        }
+
+        @PreDestroy
+        void end() {
+            pools.release();
+        }
+    }
+
+    static class SharedPools implements Pools {
+        @Override
+        public void release() {
+            Shared.end();
+        }
+    }
+
     static class Owners {
+        @Bean
+        Pools pools() {
+            return new SharedPools();
+        }
+
+        @Bean
+        @ConfigurationProperties("shop")
+        Limit inOtherBean(Pools pools) {
+            return new InOtherBean(pools);
+        }
+
         @Bean
         @ConfigurationProperties("shop")
         Limit inStaticField() {

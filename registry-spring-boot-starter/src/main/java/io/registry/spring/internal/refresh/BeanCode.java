@@ -3,6 +3,7 @@ package io.registry.spring.internal.refresh;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -67,11 +68,26 @@ final class BeanCode {
     private final Set<String> ownTypes;
     private final Map<String, List<Body>> classes = new HashMap<>();
 
+    /** The classes of other beans, by each type through which they may be called. */
+    private final Map<String, Set<String>> implementations = new HashMap<>();
+
     BeanCode(Object bean) {
         this.type = ClassUtils.getUserClass(BeanTraits.target(bean));
         // The application's loader also has its configuration classes, which that of a library may lack.
         this.loader = Objects.requireNonNull(ClassUtils.getDefaultClassLoader());
         this.ownTypes = namesOf(superclasses(type));
+    }
+
+    /** Lets a call of an interface or a superclass lead into the code of these beans. */
+    BeanCode calling(Stream<Object> others) {
+        others.map(other -> ClassUtils.getUserClass(BeanTraits.target(other)))
+                .filter(other -> !other.isSynthetic() && !Proxy.isProxyClass(other))
+                .forEach(other -> namesOf(Stream.concat(
+                                superclasses(other), ClassUtils.getAllInterfacesForClassAsSet(other).stream()))
+                        .forEach(name -> implementations
+                                .computeIfAbsent(name, any -> new HashSet<>())
+                                .add(Type.getInternalName(other))));
+        return this;
     }
 
     /** Whether the bean reads another while it is created, or in a method that assigns one of its own fields. */
@@ -138,6 +154,10 @@ final class BeanCode {
         Deque<Member> due = new ArrayDeque<>(roots);
         while (!due.isEmpty()) {
             Member method = due.remove();
+            implementations.getOrDefault(method.owner, Set.of()).stream()
+                    .map(owner -> new Member(owner, method.name, method.descriptor))
+                    .filter(seen::add)
+                    .forEach(due::add);
             // The bean's class may override the method.
             boolean own = ownTypes.contains(method.owner) && !type.isSynthetic();
             List<Member> uses = bodies(own ? Type.getInternalName(type) : method.owner).stream()

@@ -291,7 +291,7 @@ final class PropertiesBeans {
             if (!BeanTraits.hasDestroyCallback(instance)) {
                 return Callbacks.BOTH;
             }
-            BeanCode code = new BeanCode(instance);
+            BeanCode code = new BeanCode(instance).calling(references.usedBy(bean.name));
             if (!code.mayStopSomething(BeanTraits.destroyCallbacks(instance))) {
                 // It may still stop a thread by a flag, or give back a client that is not its own.
                 return references.isOrHasResource(instance) ? Callbacks.NONE : Callbacks.BOTH;
@@ -308,7 +308,9 @@ final class PropertiesBeans {
         /** Closing a twin must not stop what it shares with the bean, as through a static field. */
         private boolean closesOnlyItsOwn(Object twin) {
             if (!(twin instanceof AutoCloseable)
-                    || !new BeanCode(twin).mayStopSomething(BeanTraits.closer(twin).stream())) {
+                    || !new BeanCode(twin)
+                            .calling(references.usedBy(bean.name))
+                            .mayStopSomething(BeanTraits.closer(twin).stream())) {
                 return true;
             }
             Set<Object> resources = references.resourcesOf(twin);

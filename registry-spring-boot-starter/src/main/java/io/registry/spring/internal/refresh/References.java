@@ -78,6 +78,12 @@ final class References {
         return held;
     }
 
+    /** Returns the singletons that were injected into a bean. */
+    Stream<Object> usedBy(String name) {
+        return Stream.of(beans.getDependenciesForBean(name))
+                .flatMap(each -> Stream.ofNullable(beans.getSingleton(each)));
+    }
+
     /** Returns all that is held by a bean, by those that it uses and by those that use it, also through others. */
     Set<Object> heldAround(String name, ChildContexts children) {
         Set<Object> held = identitySet();
