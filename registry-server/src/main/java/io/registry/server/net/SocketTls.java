@@ -90,7 +90,12 @@ public final class SocketTls {
             SSLSocket encrypted = (SSLSocket)
                     factory.createSocket(socket, new ByteArrayInputStream(new byte[] {(byte) first}), false);
             encrypted.setNeedClientAuth(true);
-            encrypted.startHandshake();
+            try {
+                encrypted.startHandshake();
+            } catch (SSLException e) {
+                awaitEnd(socket, e);
+                throw e;
+            }
             return Streams.of(encrypted);
         }
         if (!kinds.takesPlain()) {
@@ -99,6 +104,16 @@ public final class SocketTls {
         PushbackInputStream whole = new PushbackInputStream(socket.getInputStream(), 1);
         whole.unread(first);
         return new Streams(whole, socket.getOutputStream());
+    }
+
+    /** Closing at once would fail the caller's next write, and it would never read the alert that says why. */
+    private static void awaitEnd(Socket socket, SSLException refusal) {
+        try {
+            socket.shutdownOutput();
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            refusal.addSuppressed(e);
+        }
     }
 
     /**

@@ -195,14 +195,30 @@ class RaftTlsTest {
         try (RaftPortClient one = new RaftPortClient(address, SECRET, untrusting, GroupFixture.blankNode());
                 RaftPortClient other = new RaftPortClient(address, SECRET, untrusted, GroupFixture.blankNode())) {
             assertThat(refusalOf(one)).contains("PKIX");
-            // The callee's alert can be lost with the connection that it closes.
-            Await.until("an alert", Duration.ofMillis(PATIENCE_MILLIS), () -> refusalOf(other) != null);
+            assertThat(refusalOf(other)).contains("alert");
 
             for (RaftPortServer server : servers) {
                 server.close();
             }
 
             assertThat(refusalOf(one)).isNull();
+        }
+    }
+
+    /** The callee refuses the certificate while the caller is still signing with its key, which takes a while with RSA. */
+    @Test
+    void aCallerWithoutClientAuthLearnsThatItIsRefused(@TempDir Path files) throws IOException {
+        TestCertificates authority = TestCertificates.in(files);
+        InetSocketAddress address =
+                serve(tls(Step.REQUIRED, authority.issue("member").managers(authority.authority())));
+        SslManagerBundle unfit = authority
+                .issue("unfit", "RSA", "-keysize", "3072", "-ext", "eku=serverAuth")
+                .managers(authority.authority());
+        try (RaftPortClient client =
+                new RaftPortClient(address, SECRET, tls(Step.REQUIRED, unfit), GroupFixture.blankNode())) {
+            for (int i = 0; i < 5; i++) {
+                assertThat(refusalOf(client)).contains("alert");
+            }
         }
     }
 
