@@ -107,7 +107,8 @@ class BenchmarkTest {
 
             assertThat(outcome.exitCode()).as(outcome.err()).isZero();
             assertThat(outcome.out()).contains("arriving in 2 s").doesNotContain("Redeployment");
-            assertThat(Double.valueOf(outcome.row("Cold start: until every list is right").get(0)))
+            assertThat(Double.valueOf(
+                            outcome.row("Cold start: until every list is right").get(0)))
                     .isGreaterThanOrEqualTo(2);
             assertThat(server.count("InstanceRequest")).isEqualTo(10);
         }

@@ -39,7 +39,7 @@ export default {
   'obstacle.entries-deleted-there': 'Imported entries that were deleted there: {0}. Delete them here too.',
   'obstacle.entries-conflicting': 'Entries with conflicting texts: {0}. Publish the right one on both.',
   'obstacle.persistent-differing': 'Persistent instances whose values differ: {0}.',
-  'obstacle.clients-there': 'Clients that are still connected there: {0}',
+  'obstacle.clients-there': 'Clients that are still connected there: {0}.',
   'obstacle.clients-unread': 'Nodes there that did not answer when asked for their clients: {0}.',
   'obstacle.entries-mcp':
     'Versions of MCP servers there: {0}. This server does not serve them, so their clients cannot move.',

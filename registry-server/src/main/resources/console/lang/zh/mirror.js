@@ -39,7 +39,7 @@ export default {
   'obstacle.entries-deleted-there': '{0} 项已导入的配置在对端已删除。请在本端也删除。',
   'obstacle.entries-conflicting': '{0} 项配置在两端内容冲突。请在两端发布正确的内容。',
   'obstacle.persistent-differing': '{0} 个持久实例在两端的值不同。',
-  'obstacle.clients-there': '仍有 {0} 个客户端连接着对端',
+  'obstacle.clients-there': '仍有 {0} 个客户端连接着对端。',
   'obstacle.clients-unread': '查询客户端时，{0} 个对端节点没有响应。',
   'obstacle.entries-mcp': '对端有 {0} 个 MCP Server 版本。本端不提供 MCP 注册服务，它们的客户端无法迁移。',
   'obstacle.entries-changed-here': '{0} 项配置只在本端新建、修改或删除过，对端的读取方看不到这些变更。',
