@@ -309,10 +309,11 @@ class DiskBudgetTest {
         }
     }
 
+    /** Two members keep their majority while a third stores their large entries. One would depend on that server's disk. */
     @Test
     void addingAServerWithoutRoomFailsAndBlocksNoOtherChange() throws IOException {
         List<SmallDisk> disks = new ArrayList<>();
-        try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
+        try (GroupFixture group = new GroupFixture(directory, 2, 0)) {
             Node leader = group.start().get(0);
             for (int i = 0; i < 30; i++) {
                 leader.fixture().insist(LogFixture.text("entry" + i, 900_000, 0));
