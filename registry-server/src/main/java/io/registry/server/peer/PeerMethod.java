@@ -18,7 +18,11 @@ final class PeerMethod {
 
     private PeerMethod() {}
 
-    /** Passes raw bytes, because a message's type depends on its position in the stream. */
+    /**
+     * Passes raw bytes, because a message's type depends on its position in the stream, whereas the marshaller of
+     * grpc-protobuf carries one type. Each frame also has a kind byte and a MAC over its exact bytes, and the HTTP
+     * transport carries the same frames.
+     */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
 
         @Override

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * Replicates the leader's log to one follower, one request at a time. It replaces the default appender of Ratis, which
  * sends an empty request instead of waiting entries when asked for a heartbeat, and ends at a timeout. Ratis then starts
  * another one that treats the follower as a joining server for the rest of the term, so this one outlives every failure.
+ * It also sends each new commit index at once, so that a write through a follower waits for no heartbeat.
  *
  * <p><b>Threading</b>: {@link #run} on a thread of Ratis; {@link #confirmation} from any thread.
  */

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends a node's id with its log. Ratis takes missing files for a new member, which would vote a second time, and could
- * elect a leader that lacks acknowledged entries. A standalone node would serve an empty state.
+ * elect a leader that lacks acknowledged entries. A standalone node would serve an empty state. Such a node does not
+ * start: if it took a new id by itself, an unmounted volume would cause a permanent loss of data.
  *
  * <p><b>Threading</b>: thread-safe; blocks.
  */

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first three members always stay. One that was removed needlessly joins again at its next start.
  *
+ * <p>Other signals fall short: a Helm hook misses {@code kubectl scale}, a mounted ConfigMap changes only after the pods
+ * have stopped, and the API of Kubernetes needs a token.
+ *
  * <p><b>Threading</b>: {@link #removeVanished} and {@link #dropFormerState} on the log's thread; the others
  * on the thread that stops the node.
  */

@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the Raft log segments before Ratis opens them. A torn last entry in the open segment was never acknowledged
- * and is truncated. Any other corruption fails the startup, because it may hide acknowledged entries.
+ * and is truncated. Any other corruption fails the startup, because it may hide acknowledged entries. Ratis itself
+ * either fails even on a torn last entry, or skips any corruption.
  *
  * <p>A segment has an eight-byte magic number, entries and zero padding. An entry has a varint length, a message that
  * starts with term and index, and the CRC-32C of both.

@@ -5,7 +5,8 @@ import java.util.Arrays;
 
 /**
  * The text of a stored entry, in chunks. G1 gives a long string whole regions of the heap, so it could take twice the memory
- * that the limits count for it.
+ * that the limits count for it. Counting the regions instead would shrink the store, and could not cover the history,
+ * which all members must count alike.
  *
  * <p><b>Threading</b>: immutable.
  */
