@@ -168,8 +168,8 @@ public final class AccessPolicy {
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
     public Decision deny(Attempt attempt, Principal principal, String why) {
         refused.increment();
-        String user =
-                principal.isKnown() ? principal.label() : attempt.credentials().user();
+        String claimed = attempt.credentials().user();
+        String user = principal.isKnown() ? principal.label() : claimed == null ? null : ApiTokens.masked(claimed);
         audit.accept(new RegistryEvent.Refused(attempt.origin().as(user), attempt.action(), attempt.service(), why));
         return new Decision(principal, why);
     }

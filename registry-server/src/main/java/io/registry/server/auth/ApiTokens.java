@@ -53,6 +53,11 @@ public final class ApiTokens {
         return hasPrefix(text) && FORM.matcher(text).matches();
     }
 
+    /** Returns a claimed user name without any token in it, for a log. Other servers take a token in that place. */
+    static String masked(String user) {
+        return FORM.matcher(user).replaceAll(PREFIX + "***");
+    }
+
     static boolean hasPrefix(String text) {
         return text.startsWith(PREFIX);
     }

@@ -163,7 +163,7 @@ public final class Logins implements Authenticator {
             loggedFailures.put(caller.both(), true);
             LOG.warn(
                     "login refused, unknown user or wrong password: user={} address={}{}",
-                    UntrustedText.sanitize(user),
+                    UntrustedText.sanitize(ApiTokens.masked(user)),
                     address,
                     reason);
         }
