@@ -20,10 +20,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,15 +67,15 @@ abstract class BackupCommands implements Subcommand {
             // A usage error has its own exit code, so it comes first.
             options.addresses(terminal);
             if (Files.exists(file)) {
-                throw new CommandFailure(file + ": already exists (expected: the name of a new file)");
+                throw nameTaken();
             }
-            if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
+            if (!Files.isDirectory(directory())) {
                 throw new CommandFailure(file + ": no such directory (expected: a new file in an existing directory)");
             }
             Call call = Call.get(OPS + "backup").withTimeout(ANSWER_MAX);
             Endpoint.Download download =
                     options.logIn(terminal).download(allowStale ? call.with("allowStale", true) : call);
-            Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
+            Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
             try (InputStream in = download.body()) {
                 save(terminal, in, download.length(), temporary);
                 keep(terminal, temporary);
@@ -87,15 +89,33 @@ abstract class BackupCommands implements Subcommand {
         private void keep(Terminal terminal, Path download) throws IOException {
             try {
                 BackupFile backup = BackupFile.check(download, file.toString());
-                AtomicFile.replace(download, file);
+                rename(download);
                 show(terminal, backup);
             } catch (UnusableBackupException unread) {
                 String checksum = BackupFile.checksum(download).orElseThrow(() -> unread);
-                AtomicFile.replace(download, file);
+                rename(download);
                 terminal.print("warning: this version cannot read the backup, so run verify-backup with the server's: "
                         + unread.getMessage());
                 showChecksum(terminal, checksum);
             }
+        }
+
+        /** Another run may have taken the name during the login or the download. */
+        private void rename(Path download) throws IOException {
+            try {
+                Files.move(download, file);
+            } catch (FileAlreadyExistsException e) {
+                throw nameTaken();
+            }
+            AtomicFile.syncDirectory(directory());
+        }
+
+        private CommandFailure nameTaken() {
+            return new CommandFailure(file + ": already exists (expected: the name of a new file)");
+        }
+
+        private Path directory() {
+            return file.toAbsolutePath().resolveSibling("");
         }
 
         private static void save(Terminal terminal, InputStream in, long length, Path file) throws IOException {

@@ -155,11 +155,7 @@ class CommandsTest {
     @CsvSource({"0, 0, this version cannot read the backup", "1, 1, backup failed"})
     void aBackupOfANewerServerIsKeptIfItIsWhole(int bytesLost, int status, String printed, @TempDir Path directory)
             throws IOException {
-        byte[] content = "RGBACKUP\0\0\0\2 in a later format".getBytes(StandardCharsets.UTF_8);
-        byte[] backup = ByteBuffer.allocate(content.length + 32)
-                .put(content)
-                .put(Sha256.begin().digest(content))
-                .array();
+        byte[] backup = newerBackup();
         Path file = directory.resolve("saved");
         try (Stub server = new Stub(exchange -> {
             exchange.sendResponseHeaders(200, backup.length - bytesLost);
@@ -179,6 +175,37 @@ class CommandsTest {
             assertThat(file).hasBinaryContent(backup);
         } else {
             assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    private static byte[] newerBackup() {
+        byte[] content = "RGBACKUP\0\0\0\2 in a later format".getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(content.length + 32)
+                .put(content)
+                .put(Sha256.begin().digest(content))
+                .array();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"saved, 1", "saved.tmp, 0"})
+    void aBackupReplacesNoFileEvenIfItAppearsDuringTheDownload(String other, int status, @TempDir Path directory)
+            throws IOException {
+        byte[] backup = newerBackup();
+        try (Stub server = new Stub(exchange -> {
+            Files.writeString(directory.resolve(other), "of another run");
+            exchange.sendResponseHeaders(200, backup.length);
+            exchange.getResponseBody().write(backup);
+            exchange.close();
+        })) {
+            Ended ended = run(
+                    Map.of(ServerOptions.ADMIN_PASSWORD, "hush"),
+                    "backup",
+                    "--server=" + server.address(),
+                    directory.resolve("saved").toString());
+
+            assertThat(directory.resolve(other)).hasContent("of another run");
+            assertThat(ended.status()).as(ended.output()).isEqualTo(status);
+            assertThat(directory.toFile().list()).containsOnly("saved", other);
         }
     }
 
