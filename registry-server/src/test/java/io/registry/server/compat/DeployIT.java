@@ -54,7 +54,7 @@ class DeployIT {
                 Map.of(ServerOptions.SERVER, server.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
         shell.ok("zone put east 127.0.0.1/32");
         shell.ok("traffic set-default --nearby --min-instances 1 --min-percent 0 --warm-up 12s");
-        server.http().newUser("deployer", "*:*:*", "operate,discover");
+        server.http().newUser("deployer", "*:*:naming/*", "operate,discover");
         DeployGuide guide = new DeployGuide(
                 server.address(),
                 shell.ok("token create drain --owner deployer").strip());
