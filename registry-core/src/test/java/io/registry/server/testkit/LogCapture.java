@@ -3,6 +3,7 @@ package io.registry.server.testkit;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -38,6 +39,14 @@ public final class LogCapture implements AutoCloseable {
     public List<String> all() {
         return List.copyOf(lines.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)
+                .toList();
+    }
+
+    /** Returns the exceptions so far, with their messages and causes. */
+    public List<String> stackTraces() {
+        return List.copyOf(lines.list).stream()
+                .filter(line -> line.getThrowableProxy() != null)
+                .map(line -> ThrowableProxyUtil.asString(line.getThrowableProxy()))
                 .toList();
     }
 

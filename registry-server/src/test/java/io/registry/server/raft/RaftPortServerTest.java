@@ -8,7 +8,9 @@ import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.raft.port.RaftPortSocket;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -198,6 +200,45 @@ class RaftPortServerTest {
             assertThat(heard(socket))
                     .as("a mark and a nonce, which anybody gets who begins like a member")
                     .hasSize(MARK.length() + PeerSecret.NONCE_BYTES);
+        }
+    }
+
+    @Test
+    void aFrameThatIsChangedAfterTheHandshakeIsRefused() throws IOException {
+        try (Socket changer = new QuestionChanger();
+                ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()) {
+                    @Override
+                    public Socket accept() throws IOException {
+                        implAccept(changer);
+                        return changer;
+                    }
+                }) {
+            var answered = threads.submit(() -> {
+                RaftPortSocket called = RaftPortSocket.accept(port.accept(), SECRET, null);
+                called.send(new RaftPortSocket.Frame(1, new byte[] {1}));
+                called.send(new RaftPortSocket.Frame(1, QUESTION));
+                return true;
+            });
+            try (RaftPortSocket caller =
+                    RaftPortSocket.connect((InetSocketAddress) port.getLocalSocketAddress(), SECRET, null)) {
+                assertThat(caller.receive(PATIENCE_MILLIS).content()).containsExactly(1);
+                assertThatThrownBy(() -> caller.receive(PATIENCE_MILLIS)).hasMessageContaining("changed on its way");
+                assertThat(answered).succeedsWithin(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /** Sends another text of the same length in place of the question. */
+    private static final class QuestionChanger extends Socket {
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(super.getOutputStream()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    String sent = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
+                    out.write(sent.replace("what?", "that!").getBytes(StandardCharsets.ISO_8859_1));
+                }
+            };
         }
     }
 

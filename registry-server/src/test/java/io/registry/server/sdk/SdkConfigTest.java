@@ -14,6 +14,7 @@ import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -182,6 +183,25 @@ class SdkConfigTest {
             assertThat(config.getConfig(dataId).map(Config::type)).contains("yaml");
             assertThat(types.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo("yaml");
         }
+    }
+
+    @Test
+    void aTextReachesNeitherTheLogNorAFileThatOthersMayRead(TestServer server) throws IOException {
+        try (LogCapture log = LogCapture.of("io.registry.client");
+                ConfigService config = client(server.address()).buildConfig()) {
+            config.publishConfig(dataId, GROUP, "hush", "text");
+            config.markGood(config.getConfig(dataId).orElseThrow());
+            config.subscribe(dataId, now -> {
+                throw new IllegalStateException("hush", new NumberFormatException("hush"));
+            });
+
+            Await.until("logged", SOON, () -> log.stackTraces().toString().contains("IllegalStateException"));
+            assertThat(log.all() + " " + log.stackTraces()).doesNotContain("hush");
+        }
+        assertThat(copies())
+                .hasSize(2)
+                .allSatisfy(copy -> assertThat(Files.getPosixFilePermissions(copy))
+                        .isEqualTo(PosixFilePermissions.fromString("rw-------")));
     }
 
     @Test

@@ -59,6 +59,28 @@ class AccessDecisionsTest {
     }
 
     @Test
+    void aNewKeyWithoutTheOldOnesEndsAllLoginsButNoApiToken() {
+        Http admin = required.http();
+        String ofEarlierKey = user(required, "leaked", "*:*:*", "r");
+        admin.post("/v3/auth/key").ok();
+        String apiToken = admin.post("/v3/auth/token?username=leaked&name=job")
+                .data()
+                .required("token")
+                .asString();
+        List<Http> logins = List.of(
+                admin.bearer(ofEarlierKey),
+                admin.bearer(admin.login("leaked", "leaked")),
+                admin.bearer(admin.login("leaked", apiToken)));
+        logins.forEach(login -> login.get("/v3/auth/account").ok());
+
+        admin.post("/v3/auth/key?keep=false").ok();
+
+        logins.forEach(login -> login.get("/v3/auth/account").expect(403));
+        admin.put("/v3/auth/user?username=leaked&newPassword=" + PASSWORD).ok();
+        admin.bearer(apiToken).get("/v3/auth/account").ok();
+    }
+
+    @Test
     void deniedEntryOfALongPollIsAuditedAndCountedOnce() {
         String token = user(required, "partial", "*:g:config/a.yaml", "r");
         long before = refusedCount();

@@ -269,6 +269,12 @@ class AccountsIT {
         String next = "--registry.access.admin-password=another-pass-2";
         try (TestServer lost =
                 TestServer.start("--registry.access.clients=open", "--registry.access.admin-password=" + PASSWORD)) {
+            String apiToken = lost.http()
+                    .as("nacos", PASSWORD)
+                    .post("/v3/auth/token?name=job")
+                    .data()
+                    .required("token")
+                    .asString();
             lost.stop();
             TestServer kept = lost.with(next);
             kept.restart();
@@ -279,6 +285,7 @@ class AccountsIT {
             reset.restart();
 
             assertThat(login(reset, PASSWORD).statusCode()).isEqualTo(403);
+            reset.http().bearer(apiToken).get("/v3/auth/user/list").ok();
             String token = tokenOf(login(reset, "another-pass-2"));
             reset.stop();
             reset.restart();

@@ -242,6 +242,14 @@ class CompanyLoginTest {
     }
 
     @Test
+    void aJwtCreatesNoApiTokenEvenAsAnAdministrator() throws Exception {
+        String jwt = provider.jwt(provider.claims("automation", "ops"));
+
+        assertAnswer(at.as(jwt, "GET", "/v3/auth/user/list"), 200, "");
+        assertAnswer(at.as(jwt, "POST", "/v3/auth/token?username=nacos&name=lasting"), 403, "cannot create API tokens");
+    }
+
+    @Test
     void aDeletionOnAnyMemberEndsPresentJwtsAndTheirConnections() throws Exception {
         long now = Instant.now().getEpochSecond();
         String present = provider.jwt(provider.claims("robot", "dev").claim("iat", now));

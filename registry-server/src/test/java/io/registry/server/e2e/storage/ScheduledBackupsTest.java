@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,6 +74,8 @@ class ScheduledBackupsTest {
             assertThat(foreign).exists();
             for (Path file : files(backups)) {
                 if (!file.equals(foreign)) {
+                    assertThat(Files.getPosixFilePermissions(file))
+                            .isEqualTo(PosixFilePermissions.fromString("rw-------"));
                     assertThat(BackupFile.check(file, "backup").counts().configuration())
                             .isEqualTo(1);
                 }
