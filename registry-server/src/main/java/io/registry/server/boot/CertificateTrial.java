@@ -33,8 +33,7 @@ final class CertificateTrial {
         ISSUERS_VALIDITY,
         ISSUER,
         SERVER_USAGE,
-        MEMBERS,
-        OWN_ADDRESS
+        MEMBERS
     }
 
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
@@ -64,12 +63,12 @@ final class CertificateTrial {
         this.betweenMembers = betweenMembers;
     }
 
-    /** Returns why a certificate would be refused, judged by itself; empty if it would not. */
+    /**
+     * Returns why a certificate would be refused, judged by itself; empty if it would not. Its names are no reason,
+     * since clients may call only by others than this node's own, as behind a load balancer.
+     */
     String objection(TlsFiles.Loaded files, Instant now) {
-        Map<Check, String> failures = failures(files, now);
-        // Clients may call only by other names, as behind a load balancer.
-        failures.remove(Check.OWN_ADDRESS);
-        return failures.values().stream().findFirst().orElse("");
+        return failures(files, now).values().stream().findFirst().orElse("");
     }
 
     /**
@@ -85,6 +84,9 @@ final class CertificateTrial {
             if (!before.containsKey(failure.getKey())) {
                 throw new IOException(failure.getValue());
             }
+        }
+        if (covers(current, host) && !covers(next, host)) {
+            throw new IOException(fault("for " + hosts(next.own()), "also for " + host));
         }
         checkIntermediate(current, next);
         List<String> hosts = hosts(current.own());
@@ -125,9 +127,6 @@ final class CertificateTrial {
                             "members would refuse it: " + refusal,
                             "for " + host + ", with serverAuth and clientAuth, and signed by an authority in "
                                     + TlsSettings.TRUST_CERTIFICATE));
-        }
-        if (!covers(files, host)) {
-            failures.put(Check.OWN_ADDRESS, fault("for " + hosts(files.own()), "also for " + host));
         }
         return failures;
     }
