@@ -6,6 +6,7 @@ import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.MemberTls;
+import io.registry.server.net.NativeTls;
 import io.registry.server.net.PortTls;
 import io.registry.server.net.SocketTls;
 import io.registry.server.settings.ClusterSettings;
@@ -49,6 +50,7 @@ final class TlsCertificates {
     private final CertificateTrial trial;
     private final LongSupplier wallMillis;
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
+    private final NativeTls http = new NativeTls();
     private final @Nullable PortTls grpc;
     private final @Nullable MemberTls cluster;
     private final LongAdder loaded = new LongAdder();
@@ -62,7 +64,12 @@ final class TlsCertificates {
 
     private volatile @Nullable InUse inUse;
 
-    private record InUse(TlsFiles.Loaded files, X509Certificate firstToExpire) {}
+    private record InUse(TlsFiles.Loaded files, X509Certificate firstToExpire) {
+
+        long endsMillis() {
+            return firstToExpire.getNotAfter().toInstant().toEpochMilli();
+        }
+    }
 
     TlsCertificates(TlsSettings settings, ClusterSettings members, LongSupplier wallMillis) {
         this.settings = settings;
@@ -167,6 +174,12 @@ final class TlsCertificates {
         if (grpc != null) {
             grpc.use(managers.getKeyManagerFactory(), settings.clientAuth() ? managers.getTrustManagerFactory() : null);
         }
+        // Only the engines that Tomcat makes ask for a client certificate.
+        if (settings.http() && !settings.clientAuth()) {
+            http.use(
+                    managers.getKeyManagerFactory(),
+                    next.bundle().createSslContext().getDefaultSSLParameters());
+        }
         if (cluster != null) {
             cluster.use(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
         }
@@ -183,6 +196,10 @@ final class TlsCertificates {
 
     DefaultSslBundleRegistry bundles() {
         return bundles;
+    }
+
+    NativeTls http() {
+        return http;
     }
 
     /** Null if the SDK port does not use TLS. */
@@ -205,7 +222,7 @@ final class TlsCertificates {
     /** The earliest expiry in the chain, in epoch milliseconds; 0 without a certificate. */
     long expiresAtMillis() {
         InUse used = inUse;
-        return used == null ? 0 : used.firstToExpire().getNotAfter().toInstant().toEpochMilli();
+        return used == null ? 0 : used.endsMillis();
     }
 
     /** Whether the last reload failed. */
@@ -219,7 +236,7 @@ final class TlsCertificates {
         if (used == null) {
             return;
         }
-        long endsMillis = expiresAtMillis();
+        long endsMillis = used.endsMillis();
         long leftMillis = endsMillis - wallMillis.getAsLong();
         boolean isOwn = used.firstToExpire().equals(used.files().own());
         Map<String, ?> end = isOwn

@@ -2,6 +2,7 @@ package io.registry.server.net;
 
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.util.Map;
@@ -33,7 +34,8 @@ public final class PortTls {
      * @throws SSLException if they are unusable; the previous ones stay in effect
      */
     public void use(KeyManagerFactory keys, @Nullable TrustManagerFactory clients) throws SSLException {
-        SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forServer(keys));
+        SslContextBuilder builder =
+                GrpcSslContexts.configure(SslContextBuilder.forServer(new OpenSslCachingX509KeyManagerFactory(keys)));
         if (clients != null) {
             builder.trustManager(clients).clientAuth(ClientAuth.REQUIRE);
         }

@@ -2,6 +2,7 @@ package io.registry.server.http.servlet;
 
 import io.registry.server.http.servlet.HttpConnections.Connection;
 import io.registry.server.http.servlet.HttpConnections.Phase;
+import io.registry.server.net.NativeTls;
 import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,10 +74,21 @@ final class TomcatEndpoint extends NioEndpoint {
     private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private volatile @Nullable HttpCapacity capacity;
     private volatile @Nullable BlockedWrites blockedWrites;
+    private volatile @Nullable NativeTls nativeTls;
     private @Nullable Future<?> deadlines;
 
     void limit(HttpCapacity limits) {
         capacity = limits;
+    }
+
+    void prefer(NativeTls tls) {
+        nativeTls = tls;
+    }
+
+    @Override
+    protected NioChannel createChannel(SocketBufferHandler buffers) {
+        NativeTls tls = nativeTls;
+        return tls == null ? super.createChannel(buffers) : new NativeTlsChannel(buffers, this, tls);
     }
 
     private HttpCapacity capacity() {

@@ -24,6 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +101,49 @@ class TlsTest {
                         .get("/nacos/v1/ns/service/list?pageNo=1&pageSize=1")
                         .statusCode())
                 .isEqualTo(400);
+    }
+
+    /** Such a text fills whole records. The second round reuses the connection. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void aLargeTextTravelsBothWaysOverHttps(String protocol) {
+        Http http = server.http()
+                .ownConnections(client -> client.sslContext(AnyCertificate.context())
+                        .sslParameters(new SSLParameters(null, new String[] {protocol})));
+        for (String word : List.of("first", "second")) {
+            String text = word.repeat(200_000);
+            http.form("dataId", protocol, "group", "TLS", "content", text)
+                    .post("/v1/cs/configs")
+                    .ok();
+
+            assertThat(http.get("/v1/cs/configs", "dataId", protocol, "group", "TLS")
+                            .ok())
+                    .isEqualTo(text);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSA -keysize 2048", "EC -groupname secp521r1"})
+    void httpsWorksWithOtherKindsOfKeys(String algorithm) {
+        TestCertificates.Pair own = certificates.issue("kind-" + algorithm.charAt(0), algorithm.split(" "));
+        try (TestServer other = TestServer.start(
+                "--registry.tls.http=required",
+                "--registry.tls.certificate=" + own.certificate(),
+                "--registry.tls.private-key=" + own.key())) {
+            assertThat(other.http().get("/actuator/health/liveness").ok()).contains("UP");
+        }
+    }
+
+    /** BoringSSL, which serves the clients of TLS 1.3, lacks this suite. */
+    @Test
+    void aClientWithOnlyAnOldCipherSuiteIsServedOverHttps() {
+        SSLParameters old =
+                new SSLParameters(new String[] {"TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384"}, new String[] {"TLSv1.2"});
+        Http http = server.http()
+                .ownConnections(
+                        client -> client.sslContext(AnyCertificate.context()).sslParameters(old));
+
+        assertThat(http.get("/actuator/health/liveness").ok()).contains("UP");
     }
 
     @Test
