@@ -108,7 +108,7 @@ final class DefaultConfigService implements ConfigService {
             throw new RegistryException(
                     ErrorCode.ILLEGAL_STATE,
                     "cannot replace configuration " + key.group() + "/" + key.dataId()
-                            + ": this client reads a gray release (expected: a client that reads the plain text)");
+                            + ": this client reads a gray release (expected: a client that reads the base text)");
         }
         return false;
     }

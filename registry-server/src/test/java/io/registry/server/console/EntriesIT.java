@@ -152,7 +152,7 @@ class EntriesIT extends BrowserSuite {
             tab.sees("expected: IP addresses");
             page.getByPlaceholder("10.1.0.7").clear();
             tab.click("near 127.0.9.1").sees("1 of 2 listeners would get").checkAccessibility("gray-start");
-            tab.confirm().seesRow("near", "canary").seesRow("far", "Plain text");
+            tab.confirm().seesRow("near", "canary").seesRow("far", "Base text");
             assertThat(page.locator("text-diff ins")).containsText("size: 10");
             assertThat(page.locator("main")).not().containsText("hush");
             near.listen("pool.yaml", api.values(gray, "md5").get(0));
@@ -191,7 +191,7 @@ class EntriesIT extends BrowserSuite {
             reader.logIn("onlooker", "onlooker").sees("5% of the addresses").sees("+1");
             assertThat(reader.page().locator("main .tools :is(a, button)")).hasCount(0);
         }
-        tab.go("configuration").click("^Show$").seesRow("only", "No plain text");
+        tab.go("configuration").click("^Show$").seesRow("only", "No base text");
         tab.click("^only$").click("Stop").sees("lose the entry").confirm().sees("does not exist");
         tab.click("Undo").sees("Gray release first");
     }

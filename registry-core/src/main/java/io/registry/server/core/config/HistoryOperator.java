@@ -122,7 +122,7 @@ public final class HistoryOperator {
                         throw Drafts.invalid(
                                 "version",
                                 versionId + " of the gray release " + version.grayName(),
-                                "one of the plain text; only a promotion gives a gray text to everybody");
+                                "one of the base text; only a promotion gives a gray text to everybody");
                     }
                     limits.checkRoom(state.textCount(), state.configuration().containsKey(key) ? 0 : 1);
                     return log.propose(

@@ -189,7 +189,7 @@ final class GrayRoutes {
 
     private Operation promoteOperation() {
         return Operation.of(
-                        "Makes the text of a gray release the plain one, and ends the release. A conflict has status 409.",
+                        "Makes the text of a gray release the base text, and ends the release. A conflict has status 409.",
                         RollbackRoutes.withConflicts(this::promote))
                 .params(ConfigParams.KEY, NAME, GRAY_MD5, ConfigCalls.MESSAGE)
                 .params(RollbackRoutes.CONDITION)

@@ -11,7 +11,7 @@ final class HttpClaims {
 
     private static final Param<String> TAG = Param.text(
                     GrayClient.TAG_LABEL,
-                    "The client's tag. Without a gray release for it, the client gets the plain text.")
+                    "The client's tag. Without a gray release for it, the client gets the base text.")
             .inHeader();
 
     private static final Param<String> FORWARDED_FOR = Param.text(

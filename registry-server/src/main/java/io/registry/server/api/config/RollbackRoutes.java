@@ -42,7 +42,7 @@ final class RollbackRoutes {
     private static final Param.Given<Long> VERSION = VersionRoutes.VERSION_ID.required();
     private static final Param<String> CAS = Param.text(
                     "casMd5",
-                    "Writes only if the plain text has this MD5; if empty, only if the entry is absent. May also be a header.")
+                    "Writes only if the base text has this MD5; if empty, only if the entry is absent. May also be a header.")
             .orBlank();
     private static final Param<String> CAS_HEADER = CAS.inHeader();
     static final Input[] CONDITION = {CAS, CAS_HEADER};

@@ -272,7 +272,7 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    @Command(description = {"Makes the text of a gray release the plain one, and ends the release.", NONE})
+    @Command(description = {"Makes the text of a gray release the base text, and ends the release.", NONE})
     public static final class Promote extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)

@@ -123,7 +123,7 @@ final class Releases {
             return key.dataId().startsWith("cipher-") ? "Nacos does not show the stored text of an encrypted tag" : "";
         }
         if (!rule.isBeta()) {
-            return "Nacos has only a beta and tags, so its clients get the plain text there";
+            return "Nacos has only a beta and tags, so its clients get the base text there";
         }
         return rule.expression().contains("/") ? "a beta of Nacos matches single addresses, but no network" : "";
     }
