@@ -133,11 +133,12 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** Sends one request or snapshot if one is due. Otherwise returns the time until the next heartbeat. */
     private long step() throws IOException {
-        SnapshotInfo snapshot = failing ? null : shouldInstallSnapshot();
+        SnapshotInfo snapshot = failing ? null : dueSnapshot();
         if (snapshot != null && snapshotNotBefore.elapsedTimeMs() >= 0) {
             install(snapshot);
             return 0;
         }
+        long logEnd = getRaftLog().getNextIndex();
         long next = getFollower().getNextIndex();
         TermIndex previous = getPrevious(next);
         boolean continues = previous != null || next == RaftLog.LEAST_VALID_LOG_INDEX;
@@ -147,9 +148,27 @@ final class FollowerAppender extends LogAppenderBase {
         if (!failing && entries.isEmpty() && confirmations.isEmpty() && commit <= announcedCommit && idleMillis > 0) {
             return idleMillis;
         }
-        append(entries, previous);
+        append(entries, previous, logEnd);
         announcedCommit = commit;
         return 0;
+    }
+
+    /**
+     * Returns whether the follower is a server that is being added and still lacks part of the log. Ratis gives it a vote
+     * once it has had the snapshot and lacks fewer than 1,000 entries, however large those are. So Ratis learns of the
+     * snapshot only when the entries have followed.
+     */
+    private boolean isJoining() {
+        return getLeaderState().isFollowerBootstrapping(getFollower())
+                && !getFollower().hasAttemptedToInstallSnapshot();
+    }
+
+    private @Nullable SnapshotInfo dueSnapshot() {
+        if (!isJoining()) {
+            return shouldInstallSnapshot();
+        }
+        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+        return latest != null && getFollower().getNextIndex() <= latest.getIndex() ? latest : null;
     }
 
     private List<LogEntryProto> entriesFrom(long first) throws IOException {
@@ -171,7 +190,8 @@ final class FollowerAppender extends LogAppenderBase {
         return entries;
     }
 
-    private void append(List<LogEntryProto> entries, @Nullable TermIndex previous) throws IOException {
+    /** {@code logEnd} is the next index of the log from before the entries were read. */
+    private void append(List<LogEntryProto> entries, @Nullable TermIndex previous, long logEnd) throws IOException {
         FollowerInfo follower = getFollower();
         AppendEntriesRequestProto request =
                 getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
@@ -194,14 +214,18 @@ final class FollowerAppender extends LogAppenderBase {
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             throw deposed(reply.getTerm());
         }
-        // Ratis gives up an addition only when the server falls silent, so one that refuses the snapshot must seem to.
-        if (!getLeaderState().isFollowerBootstrapping(follower) || follower.hasAttemptedToInstallSnapshot()) {
+        boolean accepted = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
+        if (isJoining() && accepted && follower.getNextIndex() + entries.size() >= logEnd) {
+            follower.setAttemptedToInstallSnapshot();
+        }
+        // Ratis gives up an addition only when the server falls silent, so one that stores nothing must seem to.
+        if (!isJoining() || accepted && !entries.isEmpty()) {
             follower.updateLastRpcResponseTime();
         }
         follower.updateLastRespondedAppendEntriesSendTime(sent);
         asked.forEach(confirmation -> confirmation.complete(null));
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
-        if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
+        if (!accepted) {
             long first = entries.isEmpty()
                     ? RaftLog.INVALID_LOG_INDEX
                     : entries.get(0).getIndex();
@@ -274,7 +298,6 @@ final class FollowerAppender extends LogAppenderBase {
             chunks.forEachRemaining(unsent -> {});
         }
         follower.setSnapshotIndex(snapshot.getIndex());
-        follower.setAttemptedToInstallSnapshot();
     }
 
     /** Tells Ratis of a follower's later term. It steps down, unless the follower is still joining. */

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Raft log's files stay bounded in bytes, and a disk without room heals. */
 @Tag("storage")
@@ -309,13 +310,14 @@ class DiskBudgetTest {
         }
     }
 
-    /** Two members keep their majority while a third stores their large entries. One would depend on that server's disk. */
-    @Test
-    void addingAServerWithoutRoomFailsAndBlocksNoOtherChange() throws IOException {
+    /** The leader sends 12 entries from its log, and most of 30 in a snapshot. */
+    @ParameterizedTest
+    @ValueSource(ints = {12, 30})
+    void addingAServerWithoutRoomFailsAndBlocksNoOtherChange(int entries) throws IOException {
         List<SmallDisk> disks = new ArrayList<>();
-        try (GroupFixture group = new GroupFixture(directory, 2, 0)) {
+        try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             Node leader = group.start().get(0);
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < entries; i++) {
                 leader.fixture().insist(LogFixture.text("entry" + i, 900_000, 0));
             }
             Node small = group.add();
