@@ -8,20 +8,8 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {listing} from '../route.js';
 import {t, term} from '../text.js';
-import {
-  addressLink,
-  ago,
-  badge,
-  button,
-  card,
-  filter,
-  loaded,
-  memberName,
-  notice,
-  pager,
-  permission,
-  table,
-} from '../ui.js';
+import {addressLink, ago, badge, button, card, filter, loaded} from '../ui.js';
+import {memberName, notice, pager, permission, table} from '../ui.js';
 import {metadataParam} from './metadata.js';
 
 /** @param {LastCheck} last */
