@@ -54,10 +54,15 @@ final class Slips {
     }
 
     void checkKey(int start, int end) {
-        find(IN_KEY, start, end);
+        if (hasSuspect(start, end)) {
+            find(IN_KEY, start, end);
+        }
     }
 
     void checkValue(int start, int end) {
+        if (!hasSuspect(start, end)) {
+            return;
+        }
         find(IN_ANY_VALUE, start, end);
         if (!PROSE.matcher(text).region(start, end).find()) {
             find(IN_ASCII_VALUE, start, end);
@@ -71,6 +76,17 @@ final class Slips {
             find(IN_KEY, pair.start(1), Math.min(pair.end() + 1, end));
             add(pair.start(1), "this is read as one text; a key needs a colon and a space after it");
         }
+    }
+
+    /** The patterns take ten times as long as a parser, and find neither ASCII nor any letter but a full-width one. */
+    private boolean hasSuspect(int start, int end) {
+        for (int at = start; at < end; at++) {
+            char c = text.charAt(at);
+            if (c > 0x7F && (c > 0xFF00 || !Character.isLetter(c))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void find(Pattern pattern, int start, int end) {
