@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 final class EurekaApi {
 
     private final Counters counters = new Counters();
+    private final RefusalLog refusals;
     private final Snapshots snapshots;
     private final RegistrationRoutes writes;
     private final ListRoutes reads;
@@ -27,13 +28,13 @@ final class EurekaApi {
             long listBytesMax) {
         Permissions permissions = new Permissions(policy);
         snapshots = new Snapshots(discovery, loop, nanos, new ListLimit(listBytesMax, nanos, counters.tooLarge));
-        writes = new RegistrationRoutes(
-                new Registrations(discovery, loop), instances, permissions, counters, new RefusalLog(nanos));
+        refusals = new RefusalLog(nanos);
+        writes = new RegistrationRoutes(new Registrations(discovery, loop), instances, permissions, counters, refusals);
         reads = new ListRoutes(discovery, snapshots, permissions, counters, random);
     }
 
     void addTo(Routes routes) {
-        EurekaPaths paths = new EurekaPaths(routes.mount(EurekaFeature.PREFIX, EurekaDialect.USUAL));
+        EurekaPaths paths = new EurekaPaths(routes.mount(EurekaFeature.PREFIX, new EurekaDialect(refusals)));
         // The reads first: /apps/delta must be tried before /apps/{app}.
         paths.add(reads::addTo);
         paths.add(writes::addTo);

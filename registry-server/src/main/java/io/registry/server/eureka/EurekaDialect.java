@@ -6,6 +6,7 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,22 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Eureka's errors. Spring parses any body as the answer that it expected: with one on a heartbeat's 404, version 3.1
  * never registers again, and with one on a delta's 403, all versions stop updating. So the reason travels in a header.
  */
-enum EurekaDialect implements Dialect {
-    /** For all calls but registrations. They read no body. */
-    USUAL {
-        @Override
-        public Response error(int status, ErrorCode code, String message) {
-            return Response.bare(status, "").with(Map.of(REASON, printable(message)));
-        }
-
-        @Override
-        public @Nullable Response otherBody(String type) {
-            return null;
-        }
-    },
+final class EurekaDialect implements Dialect {
 
     /** A refused registration has a body, as with Eureka. */
-    REGISTRATION {
+    static final Dialect REGISTRATION = new Dialect() {
         @Override
         public Response error(int status, ErrorCode code, String message) {
             return Response.json(status, RecordJson.bytes(new EurekaBodies.Refusal(message)));
@@ -46,6 +35,33 @@ enum EurekaDialect implements Dialect {
     private static final int REASON_MAX = 500;
 
     private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
+
+    private static final Pattern APPLICATION = Pattern.compile("/apps/([^/]+)/?$");
+
+    private final RefusalLog refusals;
+
+    EurekaDialect(RefusalLog refusals) {
+        this.refusals = refusals;
+    }
+
+    @Override
+    public Response error(int status, ErrorCode code, String message) {
+        return Response.bare(status, "").with(Map.of(REASON, printable(message)));
+    }
+
+    /** Only registrations read a body. */
+    @Override
+    public @Nullable Response otherBody(String type) {
+        return null;
+    }
+
+    @Override
+    public void refusedUnread(String method, String uri, String caller, String why) {
+        Matcher application = APPLICATION.matcher(uri);
+        if (method.equals("POST") && application.find()) {
+            refusals.refused(Scope.application(application.group(1)), caller, why);
+        }
+    }
 
     @Override
     public Response malformedPath(String uri, String message) {

@@ -1,8 +1,6 @@
 package io.registry.server.eureka;
 
-import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
-import io.registry.server.http.HttpCall;
 import io.registry.server.net.RateLimitedLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,14 +29,14 @@ final class RefusalLog {
         this.period = new RateLimitedLog(nanos);
     }
 
-    void refused(HttpCall call, RegistryException refusal) {
-        String application = UntrustedText.sanitize(EurekaPaths.application(call));
+    void refused(String name, String caller, String why) {
+        String application = UntrustedText.sanitize(name);
         if (admits(application)) {
             LOG.warn(
                     "Eureka registration refused: app={} caller={} reason={}",
                     application,
-                    call.address().proven(),
-                    UntrustedText.sanitize(String.valueOf(refusal.getMessage()), REASON_MAX));
+                    caller,
+                    UntrustedText.sanitize(why, REASON_MAX));
         }
     }
 

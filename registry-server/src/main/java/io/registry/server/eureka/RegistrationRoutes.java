@@ -100,7 +100,7 @@ final class RegistrationRoutes {
             if (EurekaDialect.REGISTRATION.error(e.code(), "").status() == 400) {
                 counters.invalid.increment();
             }
-            refusals.refused(call, e);
+            refusals.refused(EurekaPaths.application(call), call.address().proven(), String.valueOf(e.getMessage()));
             throw e;
         }
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The conventions of a protocol over HTTP: its errors, bodies and checks. {@link Routes#mount} assigns one to a path
  * prefix. Only {@link #error(int, ErrorCode, String)} has no default.
  *
- * <p><b>Threading</b>: stateless.
+ * <p><b>Threading</b>: any thread.
  */
 @FunctionalInterface
 public interface Dialect {
@@ -80,6 +80,9 @@ public interface Dialect {
                 "Content-Type: " + UntrustedText.truncate(type) + " (expected: " + String.join(" or ", bodyTypes())
                         + ")");
     }
+
+    /** Learns of a request that is refused for its path, or for its body's size or type, so that no handler sees it. */
+    default void refusedUnread(String method, String uri, String caller, String why) {}
 
     /** Runs before the route is looked at and the caller is authorized. Throws to reject the request. */
     default void checkFirst(String uri, Supplier<Params> params) {}

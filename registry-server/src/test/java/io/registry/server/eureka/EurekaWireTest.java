@@ -195,6 +195,25 @@ class EurekaWireTest {
                 .anyMatch(line -> line.contains("app=MY SERVICE"));
     }
 
+    @Test
+    void theLogNamesARegistrationThatIsRefusedUnread() {
+        String admin = Administrator.AUTHORIZATION;
+
+        send("POST", "/eureka/apps/.NET", admin, "{}").expect(400);
+        send("POST", SCOPED + "/apps/LARGE", admin, " ".repeat((2 << 20) + 1)).expect(413);
+        http.headers("Authorization", admin)
+                .body("text/plain", "{}")
+                .exchange("POST", "/eureka/apps/PLAIN")
+                .expect(415);
+
+        for (String line : List.of(
+                "app=.NET caller=127.0.0.1 reason=malformed path",
+                "app=LARGE caller=127.0.0.1 reason=body too large",
+                "app=PLAIN caller=127.0.0.1 reason=Content-Type: text/plain")) {
+            Await.until(line, SOON, () -> server.log().contains("Eureka registration refused: " + line));
+        }
+    }
+
     private Stream<String> refusalsInTheLog() {
         return server.log()
                 .lines()

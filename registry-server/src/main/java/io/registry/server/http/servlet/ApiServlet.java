@@ -213,11 +213,9 @@ public final class ApiServlet extends HttpServlet {
     }
 
     private Response tooLarge(Exchange exchange) {
-        return exchange.dialect()
-                .error(
-                        413,
-                        ErrorCode.INVALID_PARAMETER,
-                        "body too large (expected: at most " + bodies.bodyBytesMax(exchange.route) + " bytes)");
+        String why = "body too large (expected: at most " + bodies.bodyBytesMax(exchange.route) + " bytes)";
+        exchange.refusedUnread(exchange.mount, why);
+        return exchange.dialect().error(413, ErrorCode.INVALID_PARAMETER, why);
     }
 
     private void readAsync(Exchange exchange, RequestBody body, ServletInputStream in) {
@@ -269,7 +267,9 @@ public final class ApiServlet extends HttpServlet {
         String method = exchange.method();
         if (exchange.path.isEmpty()) {
             String sent = exchange.uri.substring(contextLength(exchange.request, exchange.uri));
-            return routes.mountOf(sent).dialect().malformedPath(exchange.uri, RequestPath.MALFORMED);
+            Mount mount = routes.mountOf(sent);
+            exchange.refusedUnread(mount, RequestPath.MALFORMED);
+            return mount.dialect().malformedPath(exchange.uri, RequestPath.MALFORMED);
         }
         if (isForeignPreflight(exchange.request)) {
             String why = "Invalid CORS request";
@@ -293,6 +293,7 @@ public final class ApiServlet extends HttpServlet {
                     ? null
                     : dialect.otherBody(type);
             if (unread != null) {
+                exchange.refusedUnread(exchange.mount, "Content-Type: " + type);
                 return unread;
             }
             dialect.checkFormats(call);
@@ -452,6 +453,10 @@ public final class ApiServlet extends HttpServlet {
 
         Dialect dialect() {
             return route == null ? mount.dialect() : route.dialect();
+        }
+
+        void refusedUnread(Mount of, String why) {
+            of.dialect().refusedUnread(method(), uri, request.getRemoteAddr(), why);
         }
 
         Response denied(boolean known, String why) {
