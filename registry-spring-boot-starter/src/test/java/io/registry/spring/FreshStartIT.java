@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,9 +20,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +35,7 @@ import org.springframework.cloud.openfeign.FeignClientProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.Assert;
 
 /** After a change, an application's own beans show what they show after a fresh start, or the health names them. */
@@ -549,6 +554,83 @@ class FreshStartIT extends WithImports {
         }
     }
 
+    /** Its executor has as many threads as the limit. */
+    @SuppressWarnings("NullAway.Init") // the callback sets the executor
+    static class Pooling extends Limit {
+        volatile ThreadPoolExecutor pool;
+
+        @PostConstruct
+        void open() {
+            pool = (ThreadPoolExecutor) Executors.newFixedThreadPool(limit);
+        }
+
+        @PreDestroy
+        void end() {
+            pool.shutdownNow();
+        }
+
+        @Override
+        public Object get() {
+            return CompletableFuture.supplyAsync(pool::getCorePoolSize, pool).join();
+        }
+    }
+
+    @SuppressWarnings("NullAway.Init") // the callback sets the executor
+    static class SpringPooling extends Limit {
+        volatile ThreadPoolTaskExecutor pool;
+
+        @PostConstruct
+        void open() {
+            pool = new ThreadPoolTaskExecutor();
+            pool.setCorePoolSize(limit);
+            pool.initialize();
+        }
+
+        @PreDestroy
+        void end() {
+            pool.shutdown();
+        }
+
+        @Override
+        public Object get() {
+            return pool.submitCompletable(pool::getCorePoolSize).join();
+        }
+    }
+
+    /** A second initialization would start a second consumer. */
+    static class Consuming extends Pooling {
+        @Override
+        void open() {
+            super.open();
+            pool.execute(LockSupport::park);
+        }
+
+        @Override
+        public Object get() {
+            return pool.getCorePoolSize();
+        }
+    }
+
+    static class Workers {
+        @Bean
+        @ConfigurationProperties("shop")
+        Pooling pooling() {
+            return new Pooling();
+        }
+
+        @Bean
+        @ConfigurationProperties("shop")
+        SpringPooling springPooling() {
+            return new SpringPooling();
+        }
+
+        @Bean
+        @ConfigurationProperties("shop")
+        Consuming consuming() {
+            return new Consuming();
+        }
+    }
+
     @EnableConfigurationProperties(FeignClientProperties.class)
     static class Feign {}
 
@@ -655,6 +737,30 @@ class FreshStartIT extends WithImports {
 
         app.context().close();
         assertThat(old.closed).isTrue();
+    }
+
+    @Test
+    void aBeanThatRebuildsItsExecutorFollowsAndTheOldOneFinishesItsTasks() {
+        App app = running(Workers.class);
+        List<ExecutorService> old = List.of(
+                app.context().getBean("pooling", Pooling.class).pool,
+                app.context().getBean(SpringPooling.class).pool.getThreadPoolExecutor());
+        CompletableFuture<String> input = new CompletableFuture<>();
+        List<Future<String>> tasks =
+                old.stream().map(pool -> pool.submit(() -> input.get())).toList();
+
+        try {
+            assertOnlyTheseWait(app, Workers.class, "consuming");
+            assertThat(old).noneMatch(ExecutorService::isShutdown);
+            app.context().close();
+        } finally {
+            input.complete("done");
+        }
+
+        await("the old executors end", () -> old.stream().allMatch(ExecutorService::isTerminated));
+        assertThat(tasks)
+                .allSatisfy(
+                        task -> assertThat(task).succeedsWithin(Duration.ZERO).isEqualTo("done"));
     }
 
     @Test

@@ -45,6 +45,7 @@ final class BeanCode {
             "java/util/Timer\\.cancel|.*\\.(close|shutdown|stop|destroy|dispose|disconnect|interrupt).*");
     private static final Pattern WITHDRAWING =
             Pattern.compile("(cancel|unregister|deregister|unsubscribe|remove.*Listener).*");
+    private static final Pattern STARTING = Pattern.compile("execute|submit.*|start|.*Async");
     private static final Pattern CREATING = Pattern.compile(
             "<init>|afterPropertiesSet|afterSingletonsInstantiated|L.*/(PostConstruct|Autowired|Inject|Resource);");
 
@@ -118,25 +119,31 @@ final class BeanCode {
 
     /** Whether these methods of the bean close or stop anything, by the usual names of the methods that they call. */
     boolean mayStopSomething(Stream<Method> methods) {
-        try {
-            return reaches(
-                    methods.map(Member::of).toList(),
-                    used -> used.isMethod()
-                            && !ownTypes.contains(used.owner)
-                            && STOPPING.matcher(used.owner + "." + used.name).matches(),
-                    called -> true);
-        } catch (IOException | RuntimeException e) {
-            return inDoubt(e);
-        }
+        return mayReach(
+                methods,
+                used -> used.isMethod()
+                        && !ownTypes.contains(used.owner)
+                        && STOPPING.matcher(used.owner + "." + used.name).matches(),
+                called -> true);
     }
 
     /** Whether these methods of the bean cancel a job or a subscription. What its clients do inside does not count. */
     boolean mayWithdrawSomething(Stream<Method> methods) {
+        return mayReach(
+                methods,
+                used -> used.isMethod() && WITHDRAWING.matcher(used.name).matches(),
+                called -> ownTypes.contains(called.owner));
+    }
+
+    /** Whether these methods of the bean may start work, by the usual names of the methods that they call. */
+    boolean mayStartSomething(Stream<Method> methods) {
+        return mayReach(
+                methods, used -> used.isMethod() && STARTING.matcher(used.name).matches(), called -> true);
+    }
+
+    private boolean mayReach(Stream<Method> methods, Predicate<Member> wanted, Predicate<Member> followed) {
         try {
-            return reaches(
-                    methods.map(Member::of).toList(),
-                    used -> used.isMethod() && WITHDRAWING.matcher(used.name).matches(),
-                    called -> ownTypes.contains(called.owner));
+            return reaches(methods.map(Member::of).toList(), wanted, followed);
         } catch (IOException | RuntimeException e) {
             return inDoubt(e);
         }

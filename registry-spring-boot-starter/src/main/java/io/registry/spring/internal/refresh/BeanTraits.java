@@ -9,15 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
@@ -53,6 +57,12 @@ final class BeanTraits {
         return RUNNING.stream().anyMatch(type -> type.isInstance(object));
     }
 
+    /** Whether an object is an executor that has no jobs of its own, unlike a scheduler. */
+    static boolean isTaskPool(Object object) {
+        return object instanceof ThreadPoolTaskExecutor
+                || (object instanceof ExecutorService && !(object instanceof ScheduledExecutorService));
+    }
+
     /** Returns the method that Spring would infer for destroying an object. */
     static Optional<Method> closer(Object object) {
         return CLOSERS.computeIfAbsent(
@@ -73,10 +83,19 @@ final class BeanTraits {
     static Stream<Method> destroyCallbacks(Object bean) {
         return Stream.concat(
                 bean instanceof DisposableBean ? method(bean, "destroy").stream() : Stream.empty(),
-                methods(bean)
-                        .filter(method -> Stream.of(method.getAnnotations())
-                                .anyMatch(each ->
-                                        each.annotationType().getSimpleName().equals("PreDestroy"))));
+                annotated(bean, "PreDestroy"));
+    }
+
+    static Stream<Method> initCallbacks(Object bean) {
+        return Stream.concat(
+                bean instanceof InitializingBean ? method(bean, "afterPropertiesSet").stream() : Stream.empty(),
+                annotated(bean, "PostConstruct"));
+    }
+
+    private static Stream<Method> annotated(Object bean, String annotation) {
+        return methods(bean)
+                .filter(method -> Stream.of(method.getAnnotations())
+                        .anyMatch(each -> each.annotationType().getSimpleName().equals(annotation)));
     }
 
     /** Such a bean takes care of changes itself. */

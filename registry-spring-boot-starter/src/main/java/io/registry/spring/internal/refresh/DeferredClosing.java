@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -43,8 +45,15 @@ final class DeferredClosing {
                 .execute(() -> run(callback));
     }
 
-    /** Adds a client that a bean has let go of. */
+    /** Adds a client that a bean has let go of. An executor still finishes its tasks. */
     void close(Object client, String bean) {
+        if (client instanceof ExecutorService executor) {
+            add(executor::shutdown);
+            return;
+        }
+        if (client instanceof ThreadPoolTaskExecutor executor) {
+            executor.setWaitForTasksToCompleteOnShutdown(true);
+        }
         BeanTraits.closer(client)
                 .ifPresent(closer -> add(() -> {
                     try {

@@ -57,7 +57,7 @@ final class PropertiesBeans {
     private enum Callbacks {
         /** It has no destroy callback that would stop anything. */
         BOTH,
-        /** All that it would stop are clients, which its initialization has built and can build again. */
+        /** All that it would stop are clients and executors, which its initialization has built and can build again. */
         INIT,
         /** It has to wait for a restart. */
         NONE
@@ -297,9 +297,11 @@ final class PropertiesBeans {
                 return references.isOrHasResource(instance) ? Callbacks.NONE : Callbacks.BOTH;
             }
             Set<Object> resources = references.resourcesOf(instance);
+            List<Object> running = resources.stream().filter(BeanTraits::runs).toList();
             boolean rebuilds = !BeanTraits.runs(instance)
                     && !resources.isEmpty()
-                    && resources.stream().noneMatch(BeanTraits::runs)
+                    && running.stream().allMatch(BeanTraits::isTaskPool)
+                    && (running.isEmpty() || !code.mayStartSomething(BeanTraits.initCallbacks(instance)))
                     && references.resourcesOf(twin).isEmpty()
                     && !code.mayWithdrawSomething(BeanTraits.destroyCallbacks(instance));
             return rebuilds ? Callbacks.INIT : Callbacks.NONE;
