@@ -25,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,7 +74,7 @@ abstract class BackupCommands implements Subcommand {
             Call call = Call.get(OPS + "backup").withTimeout(ANSWER_MAX);
             Endpoint.Download download =
                     options.logIn(terminal).download(allowStale ? call.with("allowStale", true) : call);
-            Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
+            Path temporary = Files.createTempFile(directory(), file.getFileName() + ".", ".tmp");
             try (InputStream in = download.body()) {
                 save(terminal, in, download.length(), temporary);
                 keep(terminal, temporary);
