@@ -117,6 +117,19 @@ public final class TomcatProtocol extends Http11NioProtocol {
                 return state;
             }
 
+            /**
+             * At the end of a chunked body, Tomcat calls this within the request's own event. A second processor would
+             * then take what follows on the socket for a new request, and answer it first or close the connection.
+             */
+            @Override
+            protected void executeDispatches() {
+                if (getRequest().isRequestThread()) {
+                    clearDispatches();
+                } else {
+                    super.executeDispatches();
+                }
+            }
+
             @Override
             protected void parseHost(@Nullable MessageBytes header) {
                 if (header == null

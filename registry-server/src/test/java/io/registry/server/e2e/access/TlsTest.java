@@ -26,6 +26,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TlsTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
+    private static final String LIVENESS = "GET /nacos/actuator/health/liveness HTTP/1.1\r\nHost: localhost\r\n";
 
     @TempDir
     private static Path directory;
@@ -119,6 +121,48 @@ class TlsTest {
             assertThat(http.get("/v1/cs/configs", "dataId", protocol, "group", "TLS")
                             .ok())
                     .isEqualTo(text);
+        }
+    }
+
+    @Test
+    void aClientThatEndsItsOutputWithTheRequestGetsTheResponse() throws IOException {
+        try (HeldSocket socket = new HeldSocket(server.port());
+                SSLSocket tls = socket.shakeHands()) {
+            tls.getOutputStream().write((LIVENESS + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            tls.shutdownOutput();
+            socket.release();
+
+            assertThat(tls.getInputStream()).asString(StandardCharsets.US_ASCII).contains("UP");
+        }
+    }
+
+    @Test
+    void aRequestBehindAChunkedBodyIsAnsweredInItsTurn() throws IOException {
+        String form = "dataId=chunked&group=TLS&content=text";
+        String publish = "POST /nacos/v1/cs/configs HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n"
+                + "Content-Type: application/x-www-form-urlencoded\r\n\r\n"
+                + Integer.toHexString(form.length()) + "\r\n" + form + "\r\n0\r\n\r\n";
+        try (HeldSocket socket = new HeldSocket(server.port());
+                SSLSocket tls = socket.shakeHands()) {
+            for (String request : List.of(publish, LIVENESS + "Connection: close\r\n\r\n")) {
+                tls.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            }
+            socket.release();
+
+            assertThat(tls.getInputStream()).asString(StandardCharsets.US_ASCII).containsSubsequence("true", "UP");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16_641, 18_433, 65_535})
+    void aRecordThatIsTooLongEndsTheConnection(int length) throws IOException {
+        try (HeldSocket socket = new HeldSocket(server.port());
+                SSLSocket tls = socket.shakeHands()) {
+            tls.getOutputStream().write(LIVENESS.getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream().write(new byte[] {23, 3, 3, (byte) (length >> 8), (byte) length});
+            socket.release();
+
+            assertThat(tls.getInputStream()).asString(StandardCharsets.US_ASCII).doesNotContain("UP");
         }
     }
 
