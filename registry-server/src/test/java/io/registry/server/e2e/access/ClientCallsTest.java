@@ -83,6 +83,13 @@ class ClientCallsTest {
     }
 
     @Test
+    void inModeRequiredEveryCallNeedsALogin() {
+        try (TestServer secured = TestServer.start("--registry.access.mode=required")) {
+            assertThat(admitting(secured.http().anonymous())).isEmpty();
+        }
+    }
+
+    @Test
     void adminCallsAlwaysNeedALogin() {
         assertThat(admitting(anonymous)).isNotEmpty().noneMatch(Call::isAdmin);
     }

@@ -8,6 +8,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.storage.BackupFile;
 import io.registry.server.storage.BackupSource;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestCluster;
@@ -16,9 +17,11 @@ import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A write sees the one that another member has just acknowledged. Each round changes the member. */
+/** What one member has just acknowledged reaches the callers of another. Each round changes the member. */
 @Tag("slow")
 class AnyMemberWritesTest {
 
@@ -101,6 +104,65 @@ class AnyMemberWritesTest {
             assertThat(at(round + 1).delete(drain).ok()).contains("\"data\":true");
             assertThat(at(round + 2).delete(drain).ok()).contains("\"data\":false");
         }
+    }
+
+    @Test
+    void aConsistentReadShowsEveryAcknowledgedWrite() {
+        for (String read : List.of("/v3/admin/cs/config", "/v3/console/cs/config", "/v3/admin/cs/config/list")) {
+            for (int round = 0; round < ROUNDS; round++) {
+                String dataId = Unique.name("read");
+                publish(round, dataId, "text");
+
+                assertThat(at(round + 1)
+                                .get(read, "groupName", "G", "dataId", dataId, "consistent", true)
+                                .body())
+                        .as("%s through another member", read)
+                        .contains("\"dataId\":\"" + dataId + "\"");
+            }
+        }
+    }
+
+    @Test
+    void aBackupHoldsEveryAcknowledgedWrite() {
+        for (int round = 0; round < ROUNDS; round++) {
+            String text = Unique.name("saved");
+            publish(round, "saved", text);
+
+            byte[] backup =
+                    at(round + 1).get("/v3/admin/core/ops/backup").expect(200).bytes();
+
+            assertThat(new String(backup, StandardCharsets.ISO_8859_1))
+                    .withFailMessage("the backup through another member lacks the text %s", text)
+                    .contains(text);
+        }
+    }
+
+    /** A marker follows each change, so a missing notification shows without a timeout. */
+    @Test
+    void aListenerIsNotifiedOfTheChangesThroughEveryMember() {
+        try (ConfigClient listener = ConfigClient.on(cluster.node(0), "G")) {
+            listener.listen("", "heard");
+            for (int round = 0; round < 2 * members.size(); round++) {
+                String marker = "marker-" + round;
+                listener.listen("", marker);
+
+                publish(round, "heard", "text " + round);
+                publish(round, marker, "marker");
+
+                List<String> notified = new ArrayList<>();
+                while (!notified.contains(marker)) {
+                    notified.add(listener.awaitChange().text("dataId"));
+                }
+                assertThat(notified).as("notifications of round %d", round).contains("heard");
+                assertThat(listener.query("heard").text("content")).isEqualTo("text " + round);
+            }
+        }
+    }
+
+    private static void publish(int round, String dataId, String text) {
+        at(round)
+                .post("/v1/cs/configs", "group", "G", "dataId", dataId, "content", text)
+                .ok();
     }
 
     @Test

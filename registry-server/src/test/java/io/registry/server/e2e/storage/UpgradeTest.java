@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -55,9 +56,29 @@ class UpgradeTest {
     @ParameterizedTest
     @MethodSource("releases")
     void aReleasedBackupIsRestoredWhole(String release) throws IOException {
+        assertRestoredWhole(resource(release, "state.backup"), release);
+    }
+
+    /** The directory of the last release has every kind of record, and the backup is this server's. */
+    @Test
+    void aBackupOfEveryKindOfStateIsRestoredWhole() throws IOException {
+        String release = releases().get(releases().size() - 1);
+        byte[] backup;
+        try (TestServer server = ReleasedData.open(release)) {
+            backup = server.http()
+                    .header("Authorization", RELEASED_LOGIN)
+                    .get("/v3/admin/core/ops/backup")
+                    .expect(200)
+                    .bytes();
+        }
+
+        assertRestoredWhole(backup, release);
+    }
+
+    private static void assertRestoredWhole(byte[] backup, String release) throws IOException {
         try (TestServer server = TestServer.start(ReleasedData.NO_EXPIRY)) {
             Response restored = server.http()
-                    .body(HttpRequest.BodyPublishers.ofByteArray(resource(release, "state.backup")))
+                    .body(HttpRequest.BodyPublishers.ofByteArray(backup))
                     .post("/v3/admin/core/ops/restore");
 
             assertThat(restored.statusCode()).as(restored.body()).isEqualTo(200);
