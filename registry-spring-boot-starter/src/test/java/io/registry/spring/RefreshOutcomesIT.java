@@ -219,6 +219,7 @@ class RefreshOutcomesIT extends WithImports {
     @Test
     void aValueThatWouldFailAStartIsRejectedWithBeanAndProperty() {
         App app = startWith("shop.limit=1");
+        Range range = app.context().getBean("range", Range.class);
 
         Map.of(
                         "range.from=-4711", "bean=range property=range.from",
@@ -229,6 +230,8 @@ class RefreshOutcomesIT extends WithImports {
                     publish(ORDERS, "shop.limit=2\n" + line);
                     app.awaitHeldBack(names);
                     assertThat(app.heldBack()).doesNotContain("4711");
+                    // Each new attempt sets the value until the init callback has rejected it.
+                    await("the bean has its old value", () -> range.from == 0);
                     assertThat(app.shop().limit).isEqualTo(1);
                     assertThat(app.health().getDetails()).doesNotContainKey("restartNeeded");
                 });
