@@ -3,6 +3,7 @@ package io.registry.server.syntax;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,6 +68,18 @@ class SlipsTest {
             """)
     void ordinaryTextsGetNoWarning(Syntax syntax, String text) {
         assertThat(warnings(syntax, text, "\n")).isEmpty();
+    }
+
+    @Test
+    void everyOtherSpaceAndInvisibleOrFullWidthCharacterInAKeyIsShown() {
+        IntStream.rangeClosed(0x80, 0xFFFF)
+                .filter(each -> Character.getType(each) == Character.SPACE_SEPARATOR
+                        || Character.getType(each) == Character.FORMAT
+                        || (each >= '！' && each <= '～'))
+                .forEach(each -> assertThat(warnings(Syntax.PROPERTIES, "li" + (char) each + "mit=60", "\n"))
+                        .singleElement()
+                        .asString()
+                        .startsWith("1:3 U+%04X".formatted(each)));
     }
 
     @Test
