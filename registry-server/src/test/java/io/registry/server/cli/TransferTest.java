@@ -1069,6 +1069,25 @@ class TransferTest {
     }
 
     @Test
+    void aUserWhoMayOnlyReadGetsThePlanOfADryRun() {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "text");
+        try (TestServer secured = TestServer.start("--registry.access.mode=required")) {
+            Side target = Side.of(secured);
+            target.call(
+                    Call.of("POST", "v3/auth/user").with("username", "mei").with("password", Administrator.PASSWORD));
+            target.call(Call.of("POST", "v3/auth/role").with(Map.of("role", "readers", "username", "mei")));
+            target.call(Call.of("POST", "v3/auth/permission")
+                    .with(Map.of("role", "readers", "resource", "*:*:*", "action", "r")));
+
+            assertThat(importing(there.address(), target.address(), namespace, "--dry-run --user=mei")
+                            .ends(1))
+                    .contains("would create entry " + namespace + "/G/a", "note: this user may not write")
+                    .doesNotContain("not taken: ");
+        }
+    }
+
+    @Test
     void aFailingQueryForBetaReleasesIsNotedAndCountsAsNone() throws IOException {
         String entry = "{\"tenant\":\"embedded\",\"group\":\"G\",\"dataId\":\"a\",\"content\":\"text\"}";
         String list = "{\"totalCount\":1,\"pageItems\":[" + entry + "]}";

@@ -162,10 +162,22 @@ final class Pass {
 
     private boolean passes(Item item, Step check) throws IOException, InterruptedException {
         try {
-            return attempt(item, check);
+            return attempt(item, () -> checkIfPermitted(check));
         } catch (RegistryException e) {
             leave(item, "the target would refuse it: " + e.getMessage());
             return false;
+        }
+    }
+
+    /** The target checks a write only for those who may make it, but a plan needs no more than the right to read. */
+    private void checkIfPermitted(Step check) throws IOException, InterruptedException {
+        try {
+            check.run();
+        } catch (RemoteException e) {
+            if (!e.isDenial()) {
+                throw e;
+            }
+            note("this user may not write all items of the plan, so the target has not checked those");
         }
     }
 
