@@ -193,9 +193,9 @@ class ConfigFaultIT {
                         == 200);
         Map<String, Stored> entries = new HashMap<>();
         for (int page = 0; entries.size() == page * 500; page++) {
-            String body = http(member)
+            String body = member.http()
                     .get("/v1/cs/configs?search=accurate&group=G&pageSize=500&pageNo=" + (page + 1))
-                    .body();
+                    .ok();
             JsonMapper.shared()
                     .readTree(body)
                     .path("pageItems")
