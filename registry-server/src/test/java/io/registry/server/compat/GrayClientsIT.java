@@ -142,15 +142,18 @@ class GrayClientsIT {
         String path = GRAY + "/promote?dataId=" + DATA_ID + "&groupName="
                 + GROUP + "&grayName=some&casMd5=" + ConfigOperator.md5(plain) + "&grayMd5="
                 + ConfigOperator.md5(text);
-        Supplier<CompletableFuture<Integer>> promotion =
-                () -> follower.http().start("POST", path).thenApply(Response::statusCode);
-        List<CompletableFuture<Integer>> sent = new ArrayList<>();
+        Supplier<CompletableFuture<Response>> promotion = () -> follower.http().start("POST", path);
+        List<CompletableFuture<Response>> sent = new ArrayList<>();
 
         beginning.accept(leader, () -> sent.add(promotion.get()));
         leader.kill();
 
-        assertThat(sent.get(0).join()).isIn(200, 503);
-        Await.until("promoted", SETTLED, () -> promotion.get().join() == 200);
+        // The leader can die after it has promoted and before it has told the follower.
+        assertThat(sent.get(0).join())
+                .satisfiesAnyOf(
+                        answer -> assertThat(answer.statusCode()).isIn(200, 503),
+                        answer -> assertThat(answer.body()).contains("may still be committed"));
+        Await.until("promoted", SETTLED, () -> promotion.get().join().statusCode() == 200);
         plain = text;
         without(clients, inside).forEach(client -> client.due().add(text));
         cluster.heal();
