@@ -30,7 +30,11 @@ record Container(ControlPlane plane, JsonNode pod) {
                 .path("volumeMounts")
                 .forEach(each -> mounts.put(text(each, "/mountPath"), volumes.get(text(each, "/name"))));
         Map<String, String> variables = new HashMap<>();
-        container.path("env").forEach(each -> variables.put(text(each, "/name"), value(each, variables)));
+        for (JsonNode each : container.path("env")) {
+            if (!isOmitted(each.at("/valueFrom/secretKeyRef"))) {
+                variables.put(text(each, "/name"), value(each, variables));
+            }
+        }
         List<String> command = new ArrayList<>(image.entryPoint());
         container.path("args").forEach(each -> command.add(each.asString()));
         return image.command(mounts, variables, command);
@@ -49,6 +53,14 @@ record Container(ControlPlane plane, JsonNode pod) {
         plane.host.run("mkdir -p %1$s; chgrp -R %2$s %1$s; chmod -R g+rwX %1$s; chmod g+s %1$s"
                 .formatted(directory, text(pod, "/spec/securityContext/fsGroup")));
         return plane.host.directory().resolve(directory);
+    }
+
+    /** A kubelet sets no variable for an optional key that its secret lacks. */
+    private boolean isOmitted(JsonNode reference) {
+        return reference.path("optional").asBoolean(false)
+                && !plane.get("secrets/" + text(reference, "/name"))
+                        .path("data")
+                        .has(text(reference, "/key"));
     }
 
     private String value(JsonNode variable, Map<String, String> earlier) {
