@@ -1072,6 +1072,7 @@ class TransferTest {
     void aUserWhoMayOnlyReadGetsThePlanOfADryRun() {
         String namespace = there.newNamespace();
         there.publish(namespace, "a", "text");
+        there.publishBeta(namespace, "a", "10.0.0.1", "beta");
         try (TestServer secured = TestServer.start("--registry.access.mode=required")) {
             Side target = Side.of(secured);
             target.call(
@@ -1083,7 +1084,47 @@ class TransferTest {
             assertThat(importing(there.address(), target.address(), namespace, "--dry-run --user=mei")
                             .ends(1))
                     .contains("would create entry " + namespace + "/G/a", "note: this user may not write")
+                    .contains("would create gray release of " + namespace + "/G/a beta")
                     .doesNotContain("not taken: ");
+        }
+    }
+
+    @Test
+    void aTargetThatIsTooOldToCheckGetsThePlanOfADryRun() throws IOException {
+        String namespace = there.newNamespace();
+        there.publish(namespace, "a", "text");
+
+        try (Stub older = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/config/check")) {
+                RecordedNacos.send(exchange, 404, "{\"message\":\"No endpoint POST /v3/admin/cs/config/check.\"}");
+            } else {
+                Stub.forward(exchange, here, body -> body);
+            }
+        })) {
+            assertThat(importing(there.address(), older.address(), namespace, "--dry-run")
+                            .ends(1))
+                    .contains("would create entry " + namespace + "/G/a", "note: the target is too old to check")
+                    .doesNotContain("not taken: ");
+        }
+    }
+
+    @Test
+    void aDryRunNamesAReleaseWhoseTextTheSourceDenies() throws IOException {
+        String namespace = here.newNamespace();
+        here.publishBeta(namespace, "a", "10.0.0.1", "beta");
+
+        try (Stub source = new Stub(exchange -> {
+            if (exchange.getRequestURI().getPath().endsWith("/config/gray")) {
+                RecordedNacos.send(exchange, 403, "denied");
+            } else {
+                Stub.forward(exchange, here, body -> body);
+            }
+        })) {
+            String line = "export --dry-run --namespaces=" + namespace + " --to=" + there.address() + " --server="
+                    + source.address();
+            assertThat(new TransferRun(line, there.password()).ends(1))
+                    .containsPattern("not taken: gray release of " + namespace + "/G/a beta: .*403")
+                    .doesNotContain("may not write");
         }
     }
 

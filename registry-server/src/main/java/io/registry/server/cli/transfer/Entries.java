@@ -127,7 +127,7 @@ record Entries(
         }
         Listed place = pair.ours() == null ? target.place(key) : pair.ours();
         EntryCopy present = pair.ours() == null ? null : EntryCopy.read(target, place);
-        Pass.Step check = () -> {
+        Pass.Step check = () -> pass.askTarget(() -> {
             int added = present == null ? 1 : 0;
             try {
                 target.check(place, wanted.fields(), added * planned.addAndGet(added));
@@ -135,7 +135,7 @@ record Entries(
                 planned.addAndGet(-added);
                 throw e;
             }
-        };
+        });
         if (ConfigClient.isMcpServer(key) && options.imports()) {
             pass.note(MCP_SERVERS);
         }

@@ -162,22 +162,25 @@ final class Pass {
 
     private boolean passes(Item item, Step check) throws IOException, InterruptedException {
         try {
-            return attempt(item, () -> checkIfPermitted(check));
+            return attempt(item, check);
         } catch (RegistryException e) {
             leave(item, "the target would refuse it: " + e.getMessage());
             return false;
         }
     }
 
-    /** The target checks a write only for those who may make it, but a plan needs no more than the right to read. */
-    private void checkIfPermitted(Step check) throws IOException, InterruptedException {
+    /** Has the target check a write, if it will. A plan needs no more than the right to read, and no recent target. */
+    void askTarget(Step check) throws IOException, InterruptedException {
         try {
             check.run();
         } catch (RemoteException e) {
-            if (!e.isDenial()) {
+            if (e.isDenial()) {
+                note("this user may not write all items of the plan, so the target has not checked those");
+            } else if (e.isUnknownCall()) {
+                note("the target is too old to check the entries of the plan");
+            } else {
                 throw e;
             }
-            note("this user may not write all items of the plan, so the target has not checked those");
         }
     }
 

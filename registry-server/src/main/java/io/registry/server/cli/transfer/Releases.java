@@ -97,7 +97,10 @@ final class Releases {
                     item,
                     wanted.values(),
                     present == null ? Values.ABSENT : present.values(),
-                    () -> target.check(to, withText(from, wanted)),
+                    () -> {
+                        Release whole = withText(from, wanted);
+                        pass.askTarget(() -> target.check(to, whole));
+                    },
                     () -> target.write(to, withText(from, wanted), present));
         } else if (present != null) {
             stopOrName(pass, item, present, from, to);
