@@ -150,9 +150,10 @@ class GrayClientsIT {
 
         // The leader can die after it has promoted and before it has told the follower.
         assertThat(sent.get(0).join())
-                .satisfiesAnyOf(
-                        answer -> assertThat(answer.statusCode()).isIn(200, 503),
-                        answer -> assertThat(answer.body()).contains("may still be committed"));
+                .satisfiesAnyOf(answer -> assertThat(answer.statusCode()).isIn(200, 503), answer -> {
+                    assertThat(answer.statusCode()).isEqualTo(500);
+                    assertThat(answer.body()).contains("may still be committed");
+                });
         Await.until("promoted", SETTLED, () -> promotion.get().join().statusCode() == 200);
         plain = text;
         without(clients, inside).forEach(client -> client.due().add(text));
