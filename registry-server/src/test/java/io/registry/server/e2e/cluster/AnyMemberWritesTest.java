@@ -108,7 +108,13 @@ class AnyMemberWritesTest {
 
     @Test
     void aConsistentReadShowsEveryAcknowledgedWrite() {
-        for (String read : List.of("/v3/admin/cs/config", "/v3/console/cs/config", "/v3/admin/cs/config/list")) {
+        List<String> reads = List.of(
+                "/v3/client/cs/config",
+                "/v3/admin/cs/config",
+                "/v3/console/cs/config",
+                "/v3/admin/cs/config/list",
+                "/v3/console/cs/config/list");
+        for (String read : reads) {
             for (int round = 0; round < ROUNDS; round++) {
                 String dataId = Unique.name("read");
                 publish(round, dataId, "text");

@@ -64,6 +64,8 @@ class RaftClusterIT {
     @Test
     void withoutAMajorityOnlyPersistentWritesFail() {
         TestServer left = cluster.node(0);
+        String entry = "/v1/cs/configs?group=G&dataId=majority";
+        left.http().post(entry + "&content=kept").ok();
         register(left, "majority", 1);
         awaitOnAll("majority", 1);
         cluster.node(1).kill();
@@ -73,6 +75,12 @@ class RaftClusterIT {
 
         assertThat(refused.statusCode()).isEqualTo(500);
         assertThat(refused.body()).startsWith("errCode: 500, errMsg: no leader: a majority of the members ");
+        // Only a member that has been without a leader for some seconds stops reporting entries as missing.
+        Await.until(
+                "the member doubts its state",
+                SOON,
+                () -> left.http().get(entry + "-absent").statusCode() == 500);
+        assertThat(left.http().get(entry).ok()).isEqualTo("kept");
         assertThat(shown(left, "majority")).isEqualTo(1);
         WireAssert.ephemeralTrafficGoesOn(left);
 
