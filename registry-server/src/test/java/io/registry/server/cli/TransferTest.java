@@ -1096,7 +1096,7 @@ class TransferTest {
 
         try (Stub older = new Stub(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith("/config/check")) {
-                RecordedNacos.send(exchange, 404, "{\"message\":\"No endpoint POST /v3/admin/cs/config/check.\"}");
+                RecordedNacos.send(exchange, 501, "this call of the configuration is not offered here");
             } else {
                 Stub.forward(exchange, here, body -> body);
             }
