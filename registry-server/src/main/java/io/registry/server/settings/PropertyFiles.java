@@ -61,7 +61,12 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
                 .toList();
     }
 
-    /** Reads the file of one setting, which Spring takes for UTF-8 in any case. */
+    /** Returns whether a text was decoded from bytes in another encoding, such as UTF-16, or UTF-8 as ASCII. */
+    static boolean isMisread(String text) {
+        return text.contains("\0") || text.contains("\ufffd");
+    }
+
+    /** Reads the file of one setting. Spring uses the default charset, which on Java 17 is that of the locale. */
     static String read(InputStreamSource file, String name) {
         try (InputStream in = file.getInputStream()) {
             return SavedText.of(in.readAllBytes());

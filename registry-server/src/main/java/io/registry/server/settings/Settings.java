@@ -129,7 +129,7 @@ public final class Settings {
                 Object before = PropertyFiles.asLatin1(listed).getProperty(name);
                 boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
                 String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
-                if (value instanceof ConfigTreePropertySource.Value file && text.contains("\0")) {
+                if (value instanceof ConfigTreePropertySource.Value file && PropertyFiles.isMisread(file.toString())) {
                     text = PropertyFiles.read(file, name);
                 }
                 Given given = new Given(name, SavedText.stripBom(text), SavedText.stripBom(latin1), origin, precedence);
@@ -407,13 +407,20 @@ public final class Settings {
         if (given.latin1().equals(given.value())) {
             return literal(name, given);
         }
-        boolean utf16 = given.latin1().contains("\0");
+        String reading = "UTF-8, read as ISO-8859-1";
+        String remedy = "\\u escapes or a byte-order mark";
+        if (given.latin1().contains("\0")) {
+            reading = "UTF-16, read as UTF-8";
+            remedy = "UTF-8";
+        } else if (PropertyFiles.isMisread(given.latin1())) {
+            reading = "read in the encoding of the locale";
+            remedy = "ASCII without a byte-order mark";
+        }
         doubt(
                 name,
                 given,
-                (utf16 ? "UTF-16, read as UTF-8" : "UTF-8, read as ISO-8859-1") + " so that existing clusters keep it",
-                "the same file on all members; in a new cluster, "
-                        + (utf16 ? "UTF-8" : "\\u escapes or a byte-order mark"));
+                reading + " so that existing clusters keep it",
+                "the same file on all members; in a new cluster, " + remedy);
         return given.latin1().trim();
     }
 
@@ -632,8 +639,7 @@ public final class Settings {
     private @Nullable Given take(String name, String fallback) {
         read.put(name, fallback);
         Given given = find(name);
-        if (given != null
-                && (given.value().contains("\ufffd") || given.stripped().contains("\0"))) {
+        if (given != null && PropertyFiles.isMisread(given.stripped())) {
             doubt(name, given, "has bytes that could not be decoded", "UTF-8, and for a variable a UTF-8 locale");
         }
         return given;

@@ -1,0 +1,37 @@
+package io.registry.server.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server without a locale, as in many containers and services. There, the default charset of Java 17 is ASCII. */
+@Tag("delivery")
+class AsciiLocaleIT {
+
+    @Test
+    void theFileOfASettingIsReadAsUtf8(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("registry.access.mode"), "\ufeffrequired\r\n");
+        Files.writeString(directory.resolve("registry.cluster.name"), "b\u00fccher");
+        List<String> starter = new ArrayList<>(List.of("env", "LC_ALL=C"));
+        starter.addAll(TestServer.script());
+
+        try (TestServer server = TestServer.forkBy(starter, "--spring.config.import=configtree:" + directory + "/")) {
+            Http anonymous = Http.at("http://" + server.address() + "/nacos");
+
+            assertThat(anonymous.get("/v1/ns/instance/list?serviceName=orders").statusCode())
+                    .isEqualTo(403);
+            // Members that are not upgraded yet compare the misread name. Later versions of Java never misread it.
+            assertThat(server.log().contains("registry.cluster.name: read in the encoding of the locale"))
+                    .isEqualTo(Runtime.version().feature() == 17);
+        }
+    }
+}
