@@ -130,7 +130,7 @@ public final class Settings {
                 boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
                 String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
                 if (value instanceof ConfigTreePropertySource.Value file && PropertyFiles.isMisread(file.toString())) {
-                    text = PropertyFiles.read(file, name);
+                    text = environment.resolvePlaceholders(PropertyFiles.read(file, name));
                 }
                 Given given = new Given(name, SavedText.stripBom(text), SavedText.stripBom(latin1), origin, precedence);
                 if (PropertyFiles.isGuessed(listed, name)) {

@@ -19,7 +19,7 @@ class AsciiLocaleIT {
 
     @Test
     void theFileOfASettingIsReadAsUtf8(@TempDir Path directory) throws IOException {
-        Files.writeString(directory.resolve("registry.access.mode"), "\ufeffrequired\r\n");
+        Files.writeString(directory.resolve("registry.access.mode"), "\ufeff${mode:required}\r\n");
         Files.writeString(directory.resolve("registry.cluster.name"), "b\u00fccher");
         List<String> starter = new ArrayList<>(List.of("env", "LC_ALL=C"));
         starter.addAll(TestServer.script());
