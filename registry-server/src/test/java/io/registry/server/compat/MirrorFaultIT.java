@@ -94,7 +94,8 @@ class MirrorFaultIT {
     @BeforeEach
     void start() {
         nacos = Nacos.open(StandIn.Version.V2, 3, StandIn.GATHER);
-        cluster = TestCluster.fork(3, nacos.mirrorOptions(3));
+        // Rebalancing can move a provider minutes after a fault, and the pushes for that would be blamed on the mirror.
+        cluster = TestCluster.fork(3, nacos.mirrorOptions(3, "--registry.rebalance.enabled=false"));
     }
 
     @AfterEach
