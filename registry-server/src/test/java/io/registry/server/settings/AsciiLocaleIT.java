@@ -25,7 +25,7 @@ class AsciiLocaleIT {
         starter.addAll(TestServer.script());
 
         try (TestServer server = TestServer.forkBy(starter, "--spring.config.import=configtree:" + directory + "/")) {
-            Http anonymous = Http.at("http://" + server.address() + "/nacos");
+            Http anonymous = server.http().anonymous();
 
             assertThat(anonymous.get("/v1/ns/instance/list?serviceName=orders").statusCode())
                     .isEqualTo(403);
