@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 class WholeDayIT {
 
-    private static final String RELEASE = "245f3095";
+    private static final String RELEASE = "c063da2f";
     private static final String USER = "shop";
     private static final String PASSWORD = TestDirectory.password(USER);
     private static final String ENTRY = "DEFAULT_GROUP/greeter.properties";
@@ -65,13 +65,8 @@ class WholeDayIT {
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
-    private enum Cause {
-        KILL,
-        STOP_OF_THE_OLDER_RELEASE
-    }
-
-    /** The time from an event that may fail writes until writes work again. */
-    private record Disruption(Cause cause, long fromMicros, long toMicros) {
+    /** The time from the kill of a member until writes work again. */
+    private record Disruption(long fromMicros, long toMicros) {
 
         boolean covers(Writers.Failure write) {
             return write.endedMicros() >= fromMicros && write.sentMicros() <= toMicros;
@@ -178,8 +173,7 @@ class WholeDayIT {
             List<Writers.Failure> writes =
                     writers.failures().stream().filter(disruption::covers).toList();
             long failed = writes.stream().filter(Writers.Failure::definite).count();
-            System.out.println(
-                    disruption.cause() + ": " + failed + " failed, " + (writes.size() - failed) + " unknown");
+            System.out.println("a kill: " + failed + " failed, " + (writes.size() - failed) + " unknown");
         }
     }
 
@@ -196,11 +190,11 @@ class WholeDayIT {
         }
     }
 
-    private void disrupt(Cause cause, Executable event) {
+    private void disrupt(Executable event) {
         long fromMicros = writers.micros();
         assertDoesNotThrow(event);
         writers.awaitAllKinds();
-        disruptions.add(new Disruption(cause, fromMicros, writers.micros()));
+        disruptions.add(new Disruption(fromMicros, writers.micros()));
     }
 
     private void assertNoUnexpectedFailedWrite() {
@@ -226,7 +220,7 @@ class WholeDayIT {
 
     private void upgrade(int number) {
         TestServer old = cluster.node(number);
-        disrupt(Cause.STOP_OF_THE_OLDER_RELEASE, old::stop);
+        old.stop();
         cluster.replace(old, upgraded.get(number));
         cluster.node(number).restart();
     }
@@ -267,7 +261,7 @@ class WholeDayIT {
 
     private void restartProxy() throws IOException {
         Set<String> lost = publishers();
-        disrupt(Cause.KILL, () -> {
+        disrupt(() -> {
             proxy.close();
             proxy = startProxy();
         });
@@ -302,7 +296,7 @@ class WholeDayIT {
     private void killLeader() {
         TestServer leader = cluster.leader();
         Set<String> lost = connections(leader);
-        disrupt(Cause.KILL, leader::kill);
+        disrupt(leader::kill);
         awaitExpiry(lost);
     }
 

@@ -31,13 +31,21 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>245f3095 opened the directory of 072b05f2 and finalized the upgrade. Before and after a snapshot of its own, it
  * stored entries, an instance, a description alone, a token with its creator, a user with groups, and revoked JWTs.
+ * c063da2f, which has no new kind of record, opened that directory. It stored entries and an instance before and after a
+ * snapshot of its own.
  */
 @Tag("slow")
 class UpgradeTest {
     private static final String RELEASED_LOGIN = Http.basic("nacos", "password of the release");
 
     static List<String> releases() {
-        return List.of("/upgrade", "/upgrade/85e8ea5d", "/upgrade/dd614fd5", "/upgrade/072b05f2", "/upgrade/245f3095");
+        return List.of(
+                "/upgrade",
+                "/upgrade/85e8ea5d",
+                "/upgrade/dd614fd5",
+                "/upgrade/072b05f2",
+                "/upgrade/245f3095",
+                "/upgrade/c063da2f");
     }
 
     @ParameterizedTest
@@ -101,14 +109,18 @@ class UpgradeTest {
                             .body())
                     .contains("accessToken");
         }
-        if (release.endsWith("072b05f2") || release.endsWith("245f3095")) {
+        if (isAtLeast(release, "072b05f2")) {
             assertOnlyKeptTokensWork(server, release);
         }
-        if (release.endsWith("245f3095")) {
+        if (isAtLeast(release, "245f3095")) {
             assertThat(get(server, "/v3/admin/core/ops/backup"))
                     .as("subjects of revoked JWTs")
                     .contains("snapshot-leaver", "tail-leaver");
         }
+    }
+
+    private static boolean isAtLeast(String release, String commit) {
+        return releases().indexOf(release) >= releases().indexOf("/upgrade/" + commit);
     }
 
     private static void assertOnlyKeptTokensWork(TestServer server, String release) throws IOException {
