@@ -104,7 +104,12 @@ public final class Registration
     private void begin() {
         int port = settings.port() > 0 ? settings.port() : webServers.port();
         if (port <= 0) {
-            log.info("not registered: there is no web server, and registry.registration.port is not set");
+            if (webServers.areExternal()) {
+                log.warn(
+                        "not registered: the port of the servlet container is unknown; set registry.registration.port");
+            } else {
+                log.info("not registered: there is no web server, and registry.registration.port is not set");
+            }
             return;
         }
         if (service.isBlank()) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -30,6 +31,14 @@ final class WebServers {
     /** Returns the main port, or a non-positive number if there is no web server. */
     int port() {
         return environment.getProperty("local.server.port", Integer.class, 0);
+    }
+
+    /** Whether the application serves through a server that it has not started, as a WAR does. */
+    boolean areExternal() {
+        return port() <= 0
+                && environment.getProperty("server.port", Integer.class, 0) >= 0
+                && environment instanceof ConfigurableEnvironment sources
+                && sources.getPropertySources().contains("servletContextInitParams");
     }
 
     /** Returns the only address on which the main server listens, or null if it listens on all. */
