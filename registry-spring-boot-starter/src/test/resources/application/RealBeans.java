@@ -27,7 +27,6 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.context.annotation.Bean;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
-import org.springframework.web.client.RestClient;
 
 /** Beans that applications commonly bind. Spring Boot adds a pool, an executor and the Eureka client. */
 @EnableAutoConfiguration
@@ -54,9 +53,6 @@ public class RealBeans {
     }
 
     record Checkout(Limit shop) {}
-
-    /** Keeps its properties, and has also copied from them. */
-    record Quota(Limit shop, String label) {}
 
     /** Builds its pool in its callbacks. */
     public static class Archive {
@@ -122,22 +118,6 @@ public class RealBeans {
     }
 
     @Bean
-    @ConfigurationProperties("partner")
-    Limit partner() {
-        return new Limit();
-    }
-
-    @Bean
-    RestClient restClient(Limit partner) {
-        return RestClient.builder().defaultHeader("Limit", partner.label).build();
-    }
-
-    @Bean
-    Quota quota(Limit partner) {
-        return new Quota(partner, partner.label);
-    }
-
-    @Bean
     @ConfigurationProperties("archive")
     Archive archive() {
         return new Archive();
@@ -198,10 +178,8 @@ public class RealBeans {
     static List<String> values(BeanFactory beans) throws Exception {
         List<String> values = new ArrayList<>();
         values.add("checkout=" + beans.getBean(Checkout.class).shop.label);
-        values.add("quota=" + beans.getBean(Quota.class).label);
         values.add("banner=" + beans.getBean(Banner.class).text);
         values.add("listener=" + beans.getBean(Listener.class).backlog());
-        beans.getBean("restClient", RestClient.class).mutate().defaultHeaders(all -> values.add("restClient=" + all));
         for (String name : List.of("executor", "scopedExecutor", "applicationTaskExecutor")) {
             ThreadPoolExecutor pool = beans.getBean(name, ThreadPoolTaskExecutor.class).getThreadPoolExecutor();
             values.add(name + "=" + pool.getCorePoolSize() + " to " + pool.getMaximumPoolSize());

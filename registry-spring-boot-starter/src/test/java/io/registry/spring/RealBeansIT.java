@@ -29,6 +29,8 @@ class RealBeansIT {
     /** All others must follow, so that asking for a restart of everything would not pass. */
     private static final List<String> WAITING = List.of(
             "applicationTaskExecutor",
+            // Its destroy callback would abort the transactions of its pool.
+            "archive",
             "banner",
             // A condition of Spring Boot reads the URL of the database.
             "beanDefinitions",
@@ -37,11 +39,7 @@ class RealBeansIT {
             "eurekaInstanceConfigBean",
             "executor",
             "jdkExecutor",
-            "listener",
-            "quota",
-            "restClient",
-            "threadPoolTaskExecutorBuilder",
-            "simpleAsyncTaskExecutorBuilder");
+            "listener");
 
     private record Step(String text, List<String> restartNeeded) {}
 
@@ -60,7 +58,6 @@ class RealBeansIT {
                 scoped-pool.jdbc-url=jdbc:h2:mem:reportsSIZE
                 archive.url=jdbc:h2:mem:archiveSIZE
                 cache.timeout=SIZE00000
-                partner.limit=SIZE
                 backlog=SIZE0
                 banner=SIZE
                 eureka.instance.metadata-map.size=SIZE

@@ -10,9 +10,11 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.InitializingBean;
@@ -67,6 +69,19 @@ class RefreshOutcomesIT extends WithImports {
         public void afterPropertiesSet() {
             Assert.state(!started, "already started");
             started = true;
+        }
+    }
+
+    /** Its getter is that of a Kotlin property with {@code lateinit}. */
+    static class Late {
+        private volatile @Nullable String word;
+
+        public String getWord() {
+            return Objects.requireNonNull(word, "lateinit property word has not been initialized");
+        }
+
+        public void setWord(String word) {
+            this.word = word;
         }
     }
 
@@ -129,6 +144,12 @@ class RefreshOutcomesIT extends WithImports {
         }
 
         @Bean
+        @ConfigurationProperties("late")
+        Late late() {
+            return new Late();
+        }
+
+        @Bean
         @ConfigurationProperties("worker")
         Worker worker() {
             return new Worker();
@@ -165,20 +186,8 @@ class RefreshOutcomesIT extends WithImports {
                 application -> application.addPrimarySources(List.of(Beans.class)), "registry:" + ORDERS, settings);
     }
 
-    /** Expects a text to be applied. Its status is complete once a change of only a comment has followed. */
     private void change(App app, String text, String... restartNeeded) {
-        for (String each : List.of(text, text + "\n#")) {
-            int changes = logs.with("has changed").size();
-            int rejections = logs.with("keeping the old values").size();
-            publish(ORDERS, each);
-            await(text, () -> {
-                assertThat(logs.with("keeping the old values")).hasSize(rejections);
-                return logs.with("has changed").size() > changes;
-            });
-        }
-        assertThat(app.health().getDetails().getOrDefault("restartNeeded", List.of()))
-                .as(text)
-                .isEqualTo(List.of(restartNeeded));
+        assertThat(restartNeededAfter(app, ORDERS, text)).as(text).isEqualTo(List.of(restartNeeded));
     }
 
     @Test
@@ -193,7 +202,11 @@ class RefreshOutcomesIT extends WithImports {
         change(app, "range.from=9\nrange.to=17\nrange.name=new\nshop.limit=2", "range");
         assertThat(List.of(range.from, range.to, app.shop().limit)).containsExactly(8, 16, 2);
 
-        change(app, "range.from=8\nrange.to=16");
+        change(app, "range.from=9\nrange.to=17\nshop.limit=2");
+        assertThat(List.of(range.from, range.to)).containsExactly(9, 17);
+
+        change(app, "range.from=9\nrange.to=17\nrange.name=new", "range");
+        change(app, "range.from=9\nrange.to=17");
         change(app, "range.from=1\nrange.to=2");
         assertThat(List.of(range.from, range.to)).containsExactly(1, 2);
     }
@@ -205,7 +218,8 @@ class RefreshOutcomesIT extends WithImports {
         change(app, "shop.limit=2\nonce.from=1\nworker.from=1\nslots=1", "exclusive", "once", "worker");
 
         assertThat(app.shop().limit).isEqualTo(2);
-        assertThat(app.context().getBean(Once.class).from).isZero();
+        // Each new attempt sets the value until the init callback has refused.
+        await("the bean has its old value", () -> app.context().getBean(Once.class).from == 0);
         assertThat(app.context().getBean(Worker.class).thread.isShutdown()).isFalse();
         assertThat(app.context().getBean(Exclusive.class).size()).isZero();
 
@@ -235,6 +249,17 @@ class RefreshOutcomesIT extends WithImports {
                     assertThat(app.shop().limit).isEqualTo(1);
                     assertThat(app.health().getDetails()).doesNotContainKey("restartNeeded");
                 });
+    }
+
+    @Test
+    void aRemovedPropertyThatHasNoDefaultWaitsForARestart() {
+        App app = startWith("late.word=a");
+        change(app, "late.word=b");
+
+        change(app, "shop.limit=2", "late");
+
+        assertThat(app.shop().limit).isEqualTo(2);
+        assertThat(app.context().getBean(Late.class).getWord()).isEqualTo("b");
     }
 
     @Test

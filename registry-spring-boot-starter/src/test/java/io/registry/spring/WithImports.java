@@ -2,6 +2,7 @@ package io.registry.spring;
 
 import static io.registry.spring.Applications.await;
 import static io.registry.spring.SharedRegistry.SERVER;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.ConfigService;
 import io.registry.client.RegistryClient;
@@ -125,6 +126,10 @@ abstract class WithImports {
             return String.valueOf(health().getDetails().getOrDefault("heldBack", "nothing"));
         }
 
+        List<Object> restartNeeded() {
+            return new ArrayList<>((List<?>) health().getDetails().getOrDefault("restartNeeded", List.of()));
+        }
+
         void awaitHeldBack(String text) {
             await("held back: " + text, () -> heldBack().contains(text));
         }
@@ -188,6 +193,23 @@ abstract class WithImports {
 
     void publish(String dataId, String text) {
         edit(editor -> editor.publishConfig(dataId, "", text, "text"));
+    }
+
+    /**
+     * Expects a text to be applied, and returns the beans that the health names. That is complete once a change of only
+     * a comment has followed.
+     */
+    List<Object> restartNeededAfter(App app, String dataId, String text) {
+        for (String each : List.of(text, text + "\n#")) {
+            int changes = logs.with("has changed").size();
+            int rejections = logs.with("keeping the old values").size();
+            publish(dataId, each);
+            await(text, () -> {
+                assertThat(logs.with("keeping the old values")).hasSize(rejections);
+                return logs.with("has changed").size() > changes;
+            });
+        }
+        return app.restartNeeded();
     }
 
     void awaitLog(String text) {

@@ -45,6 +45,17 @@ public final class PropertyValues {
      */
     public record Changes(Set<String> keys, Set<ConfigurationPropertyName> names) {
 
+        public boolean isEmpty() {
+            return names.isEmpty();
+        }
+
+        /** Returns what differs in either. */
+        public Changes and(Changes other) {
+            return new Changes(
+                    Stream.concat(keys.stream(), other.keys.stream()).collect(Collectors.toSet()),
+                    Stream.concat(names.stream(), other.names.stream()).collect(Collectors.toSet()));
+        }
+
         /** Whether a property, or what is bound below it, may have another value. */
         public boolean affect(ConfigurationPropertyName name) {
             return names.stream().anyMatch(changed -> name.equals(changed) || name.isAncestorOf(changed));

@@ -42,22 +42,22 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
     /** Adds what the refresh of the beans knows about a failure. */
     public static final class Rejection extends RuntimeException {
         private final List<String> properties;
-        private final boolean visible;
+        private final boolean mayPass;
 
         /**
          * Wraps the failure of a bean or a listener.
          *
          * @param properties the changed ones that the failed bean uses
-         * @param visible whether each new attempt would show callers values that a bean or a listener rejects
+         * @param mayPass false for a listener, since each new attempt would give all beans the values again
          */
-        public Rejection(Throwable cause, Set<ConfigurationPropertyName> properties, boolean visible) {
+        public Rejection(Throwable cause, Set<ConfigurationPropertyName> properties, boolean mayPass) {
             super(null, cause);
             this.properties = properties.stream()
                     .filter(name -> !name.isEmpty())
                     .map(String::valueOf)
                     .sorted()
                     .toList();
-            this.visible = visible;
+            this.mayPass = mayPass;
         }
     }
 
@@ -88,14 +88,14 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
                     || cause instanceof TypeMismatchException
                     || cause instanceof PlaceholderResolutionException;
         }
-        boolean visible = false;
+        boolean passing = mayPass && !badValue;
         if (failure instanceof Rejection rejection) {
-            visible = rejection.visible;
+            passing &= rejection.mayPass;
             if (detail.indexOf(" property=") < 0) {
                 rejection.properties.forEach(name -> detail.append(" property=").append(name));
             }
         }
-        return new RefreshFailure(Reason.REJECTED, detail.toString(), mayPass && !badValue && !visible);
+        return new RefreshFailure(Reason.REJECTED, detail.toString(), passing);
     }
 
     @Override

@@ -49,7 +49,7 @@ final class ImportChange {
         this.reads = new KeyReads(context);
         if (SpringCloud.PRESENT) {
             context.addBeanFactoryPostProcessor(
-                    factory -> beans = BeanRefresh.install(context, reads, levels, children, outdated));
+                    factory -> beans = BeanRefresh.install(context, reads, levels, outdated));
         }
     }
 
@@ -70,6 +70,12 @@ final class ImportChange {
             refresh.forgetReplaced();
         }
         return outdated.names();
+    }
+
+    /** Whether there are beans that an {@link #attempt} without texts would try again. */
+    boolean isBehind() {
+        BeanRefresh refresh = beans;
+        return refresh != null && refresh.isBehind();
     }
 
     /** Returns why the application keeps its old texts; nothing if it has the new ones. */
@@ -123,7 +129,7 @@ final class ImportChange {
         // A lazy singleton that is first created during the change gets the new values.
         Map<String, Set<ConfigurationPropertyName>> readers = reads.readersOf(changes);
         children.addReaders(changes, readers);
-        if (refresh == null || changes.names().isEmpty()) {
+        if (refresh == null || (changes.isEmpty() && !refresh.isBehind())) {
             forth.run();
         } else {
             refresh.run(changes, forth, back);

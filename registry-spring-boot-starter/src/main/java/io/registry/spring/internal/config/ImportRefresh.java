@@ -154,8 +154,12 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         }
     }
 
-    /** Applies as many of the waiting texts as the application can take. */
     private void reconcile() {
+        reconcile(false);
+    }
+
+    /** Applies as many of the waiting texts as the application can take. */
+    private void reconcile(boolean retrying) {
         changing.lock();
         try {
             synchronized (change.monitor()) {
@@ -163,6 +167,10 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                     updateFollowers();
                 } while (!thread.isShutdown() && applySome());
                 updateFollowers();
+                if (retrying && !thread.isShutdown() && change.isBehind()) {
+                    change.attempt(Map.of())
+                            .ifPresent(failure -> log.debug("beans are still behind: {}", failure.detail()));
+                }
             }
             followers.values().forEach(Follower::reportHold);
             updateStatus();
@@ -260,7 +268,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         if (retry != null) {
             retry.cancel(false);
         }
-        if (followers.values().stream().anyMatch(each -> each.mayPass() || each.dependsOnType())) {
+        if (change.isBehind() || followers.values().stream().anyMatch(each -> each.mayPass() || each.dependsOnType())) {
             retry = thread.schedule(this::retry, retrySeconds, TimeUnit.SECONDS);
             retrySeconds = Math.min(retrySeconds * 2, RETRY_MAX_SECONDS);
         }
@@ -268,8 +276,8 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
 
     private void retry() {
         followers.values().stream().filter(Follower::dependsOnType).forEach(Follower::readType);
-        if (followers.values().stream().anyMatch(Follower::mayPass)) {
-            reconcile();
+        if (change.isBehind() || followers.values().stream().anyMatch(Follower::mayPass)) {
+            reconcile(true);
         } else {
             scheduleRetry();
         }

@@ -2,17 +2,16 @@ package io.registry.spring.internal.refresh;
 
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
-import java.util.HashMap;
+import java.net.BindException;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
@@ -45,40 +44,27 @@ public final class BeanRefresh {
     private final StagingScope scope;
     private final PropertiesBeans properties;
     private final LogLevels levels;
-    private final ChildContexts children;
     private final OutdatedBeans outdated;
-    /** Properties beans that could not take a change. A later one would give them a mixture of two texts. */
-    private final Set<String> frozen = new HashSet<>();
+    /** The beans that have missed a change for a cause that may pass. */
+    private final Set<String> behind = new HashSet<>();
 
     private BeanRefresh(
-            ConfigurableApplicationContext context,
-            StagingScope scope,
-            PropertiesBeans properties,
-            LogLevels levels,
-            ChildContexts children,
-            OutdatedBeans outdated) {
+            ConfigurableApplicationContext context, StagingScope scope, LogLevels levels, OutdatedBeans outdated) {
         this.context = context;
         this.scope = scope;
-        this.properties = properties;
-        this.children = children;
+        this.properties = new PropertiesBeans(context, outdated);
         this.levels = levels;
         this.outdated = outdated;
     }
 
     /** Called before the beans are created. Returns null if the application has disabled refreshing. */
     public static @Nullable BeanRefresh install(
-            ConfigurableApplicationContext context,
-            KeyReads reads,
-            LogLevels levels,
-            ChildContexts children,
-            OutdatedBeans outdated) {
+            ConfigurableApplicationContext context, KeyReads reads, LogLevels levels, OutdatedBeans outdated) {
         if (!(context.getBeanFactory().getRegisteredScope(StagingScope.NAME) instanceof RefreshScope original)) {
             return null;
         }
-        DeferredClosing closing = DeferredClosing.of(context.getBeanFactory());
-        StagingScope scope = new StagingScope(original, context, reads, closing);
-        PropertiesBeans properties = new PropertiesBeans(context, children, closing, outdated);
-        BeanRefresh refresh = new BeanRefresh(context, scope, properties, levels, children, outdated);
+        StagingScope scope = new StagingScope(original, context, reads);
+        BeanRefresh refresh = new BeanRefresh(context, scope, levels, outdated);
         context.getBeanFactory().registerScope(StagingScope.NAME, scope);
         context.getBeanFactory().addBeanPostProcessor(new EurekaClients(() -> Thread.holdsLock(refresh)));
         return refresh;
@@ -101,14 +87,19 @@ public final class BeanRefresh {
         outdated.removeIf(scope::isCurrent);
     }
 
+    /** Whether there are beans that a {@link #run} without changes would try again. */
+    public boolean isBehind() {
+        behind.retainAll(outdated.names());
+        return !behind.isEmpty();
+    }
+
     /**
      * Switches the environment and the beans, and reports those that cannot follow. If a bean or a listener rejects the
-     * values, it switches back and throws.
+     * values, it switches back and throws. Without changes, it only tries again the beans that are behind.
      */
     public synchronized void run(Changes changes, Runnable forth, Runnable back) {
-        frozen.retainAll(outdated.names());
-        Set<String> skipped = new HashSet<>(frozen);
-        skipped.addAll(properties.neverRefreshable());
+        properties.forgetCurrent();
+        Set<String> skipped = new HashSet<>(properties.neverRefreshable());
         Set<String> loggers = new HashSet<>(levels.read(context).keySet());
         Runnable checkedForth = () -> {
             forth.run();
@@ -119,11 +110,15 @@ public final class BeanRefresh {
             stages = attempt(changes, skipped, checkedForth, back);
         } while (stages == null);
         try {
-            announce(changes, loggers);
-            report(stages);
+            if (!changes.isEmpty() || !stages.properties.updated().isEmpty() || !stages.scoped.isEmpty()) {
+                announce(changes, loggers);
+            }
+            forgetReplaced();
+            stages.properties.report();
+            stages.scoped.report(outdated);
         } catch (RuntimeException | Error e) {
             takeBack(changes, skipped, loggers, back);
-            throw new RefreshFailure.Rejection(e, Set.of(), true);
+            throw new RefreshFailure.Rejection(e, Set.of(), false);
         }
     }
 
@@ -134,8 +129,10 @@ public final class BeanRefresh {
      * @return null if it has switched back for a bean that cannot follow, and has added that to {@code skipped}
      */
     private @Nullable Stages attempt(Changes changes, Set<String> skipped, Runnable forth, Runnable back) {
-        PropertiesBeans.Stage bound = properties.open(changes, skipped);
-        StagingScope.Stage scoped = scope.open(changes, skipped);
+        Set<String> retried = new HashSet<>(changes.isEmpty() ? behind : Set.of());
+        retried.removeAll(skipped);
+        PropertiesBeans.Stage bound = properties.new Stage(changes, skipped, retried);
+        StagingScope.Stage scoped = scope.open(changes, skipped, retried);
         try {
             forth.run();
             scoped.prepare();
@@ -147,18 +144,24 @@ public final class BeanRefresh {
             scoped.discard();
             back.run();
             Set<String> unable = bound.rollBack();
+            unable.stream().filter(name -> !bound.isSealed(name)).forEach(behind::add);
             RefreshFailure failure = RefreshFailure.rejected(e, true);
             String bean = failedBean(e);
-            boolean textIsGood = !isOutage(e)
-                    && (unable.contains(bean) || (failure.passing() && scoped.conflictsWithItself(bean, e)));
-            if (!textIsGood || !skipped.add(BeanTraits.publicName(bean))) {
-                throw new RefreshFailure.Rejection(
-                        e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), bound.isVisible() && !isOutage(e));
+            String name = BeanTraits.publicName(bean);
+            boolean textIsGood = retried.contains(name)
+                    || (!isOutage(e)
+                            && (unable.contains(bean) || (failure.passing() && scoped.conflictsWithItself(bean, e))));
+            if (!textIsGood || !skipped.add(name)) {
+                throw new RefreshFailure.Rejection(e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), true);
             }
-            if (unable.contains(bean)) {
-                frozen.add(bean);
+            // The running bean will not give up its port.
+            if (bound.isSealed(bean) || causes(e).anyMatch(BindException.class::isInstance)) {
+                behind.remove(name);
+            } else {
+                behind.add(name);
             }
-            log.warn("a bean cannot follow a change while it runs: {}", failure.detail());
+            log.atLevel(retried.contains(name) ? Level.DEBUG : Level.WARN)
+                    .log("a bean cannot follow a change now: {}", failure.detail());
             return null;
         } finally {
             scoped.close();
@@ -177,7 +180,7 @@ public final class BeanRefresh {
 
     private static boolean isOutage(Throwable failure) {
         return causes(failure)
-                .flatMap(cause -> Stream.<Class<?>>iterate(cause.getClass(), Objects::nonNull, Class::getSuperclass))
+                .flatMap(cause -> BeanTraits.classes(cause.getClass()))
                 .anyMatch(type -> OUTAGES.contains(type.getName()));
     }
 
@@ -206,19 +209,5 @@ public final class BeanRefresh {
                     "cannot refresh the beans with the old values: {}",
                     RefreshFailure.rejected(e, false).detail());
         }
-    }
-
-    private void report(Stages stages) {
-        forgetReplaced();
-        stages.properties.report();
-        stages.scoped.report(outdated);
-        Map<String, Set<ConfigurationPropertyName>> refreshed = new HashMap<>(stages.properties.updated());
-        refreshed.putAll(stages.scoped.replaced());
-        // Beans get a pool or an executor to work with it, and not for its values.
-        refreshed
-                .keySet()
-                .removeIf(name -> BeanTraits.isResource(context.getBean(name)) && !stages.properties.rebuilds(name));
-        refreshed.forEach((name, keys) -> Dependents.outdatedBy(name, context.getBeanFactory(), children)
-                .forEach(dependent -> outdated.add(dependent, keys)));
     }
 }

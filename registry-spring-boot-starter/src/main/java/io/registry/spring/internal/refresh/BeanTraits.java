@@ -1,7 +1,12 @@
 package io.registry.spring.internal.refresh;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,8 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +25,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentReferenceHashMap;
 import org.springframework.util.ReflectionUtils;
 
@@ -31,6 +35,7 @@ final class BeanTraits {
     private static final Logger log = LoggerFactory.getLogger(BeanTraits.class);
 
     private static final List<Class<?>> RUNNING = List.of(Lifecycle.class, Executor.class, Thread.class, Timer.class);
+    private static final Set<String> LENDING = Set.of("getConnection", "getResource");
     /** By name, since Spring Cloud may be absent. */
     private static final Set<String> REFRESH_EVENTS = Set.of("EnvironmentChangeEvent", "RefreshScopeRefreshedEvent");
     /** Cached, since each object that a bean holds is examined. */
@@ -47,20 +52,35 @@ final class BeanTraits {
         return Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean);
     }
 
+    /** Returns a class and its superclasses. */
+    static Stream<Class<?>> classes(Class<?> type) {
+        return Stream.iterate(type, Objects::nonNull, Class::getSuperclass);
+    }
+
+    static List<Field> fields(Class<?> type) {
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(ClassUtils.getUserClass(type), fields::add);
+        return fields;
+    }
+
+    /** Returns the beans that one is related to, also through others. */
+    static Set<String> related(String name, Function<String, String[]> relation) {
+        Set<String> found = new HashSet<>();
+        Deque<String> due = new ArrayDeque<>(List.of(name));
+        while (!due.isEmpty()) {
+            Stream.of(relation.apply(due.remove())).filter(found::add).forEach(due::add);
+        }
+        return found;
+    }
+
     /** Whether an object runs or has to be closed, as pools, executors and most clients do. */
     static boolean isResource(Object object) {
         return runs(object) || closer(object).isPresent();
     }
 
-    /** Whether an object works by itself, so that a second one beside it would do the work twice. */
+    /** Whether an object works by itself, as a thread, an executor or a server does. */
     static boolean runs(Object object) {
         return RUNNING.stream().anyMatch(type -> type.isInstance(object));
-    }
-
-    /** Whether an object is an executor that has no jobs of its own, unlike a scheduler. */
-    static boolean isTaskPool(Object object) {
-        return object instanceof ThreadPoolTaskExecutor
-                || (object instanceof ExecutorService && !(object instanceof ScheduledExecutorService));
     }
 
     /** Returns the method that Spring would infer for destroying an object. */
@@ -69,10 +89,14 @@ final class BeanTraits {
                 object.getClass(), type -> method(object, "close").or(() -> method(object, "shutdown")));
     }
 
-    /** By the usual names, since a server or consumer that stayed open beside its successor would do harm. */
-    static boolean lendsConnections(Object bean) {
-        return Stream.of("getConnection", "getResource", "borrowObject")
-                .anyMatch(name -> method(bean, name).isPresent());
+    /** Whether an object has to be closed, and hands out others that have to be closed, as a pool does. */
+    static boolean lendsConnections(Object object) {
+        return (isResource(object) || hasDestroyCallback(object))
+                && methods(object)
+                        .anyMatch(method -> LENDING.contains(method.getName())
+                                && method.getParameterCount() == 0
+                                && Modifier.isPublic(method.getModifiers())
+                                && AutoCloseable.class.isAssignableFrom(method.getReturnType()));
     }
 
     static boolean hasDestroyCallback(Object bean) {

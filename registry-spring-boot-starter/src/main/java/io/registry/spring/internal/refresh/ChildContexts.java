@@ -46,11 +46,6 @@ public final class ChildContexts {
                 .toList();
     }
 
-    /** Returns the parent's factory, and those of the children in which a name means the parent's bean. */
-    Stream<ConfigurableListableBeanFactory> factoriesSeeing(String name, ConfigurableListableBeanFactory parent) {
-        return Stream.concat(Stream.of(parent), factories().stream().filter(each -> !each.containsLocalBean(name)));
-    }
-
     /** Adds the changed keys that each singleton was bound to or injected with. */
     public void addReaders(Changes changes, Map<String, Set<ConfigurationPropertyName>> readers) {
         for (ConfigurableListableBeanFactory beans : factories()) {

@@ -1,9 +1,7 @@
 package io.registry.spring.internal.refresh;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -27,7 +25,7 @@ final class EurekaClients implements BeanPostProcessor {
     }
 
     static boolean isPart(Object bean) {
-        return Stream.<Class<?>>iterate(bean.getClass(), Objects::nonNull, Class::getSuperclass)
+        return BeanTraits.classes(bean.getClass())
                 .anyMatch(type -> PACKAGES.stream().anyMatch(type.getName()::startsWith));
     }
 

@@ -35,13 +35,14 @@ public final class OutdatedBeans {
         keys.forEach(key -> added.add(new Use(bean, key)));
     }
 
-    /** Notes a bean whose values are those of no text. */
+    /** Notes a bean whose state is that of no text, until it is removed. */
     void addPermanently(String bean) {
         permanent.add(bean);
     }
 
-    void removeIf(Predicate<String> replaced) {
-        baselines.keySet().removeIf(use -> replaced.test(use.bean));
+    void removeIf(Predicate<String> current) {
+        baselines.keySet().removeIf(use -> current.test(use.bean));
+        permanent.removeIf(current);
     }
 
     /** Ends a change that was applied. */

@@ -4,7 +4,6 @@ import io.registry.spring.internal.PropertyValues;
 import io.registry.spring.internal.PropertyValues.Changes;
 import io.registry.spring.internal.RefreshFailure;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,9 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.TypeConverter;
 import org.springframework.beans.factory.BeanCreationException;
@@ -44,6 +47,9 @@ final class PropertiesBeans {
 
     private static final Logger log = LoggerFactory.getLogger(PropertiesBeans.class);
 
+    /** A gateway rebuilds its routes after each change. */
+    private static final String ROUTES = "org.springframework.cloud.gateway.config.GatewayProperties";
+
     private record Bean(String name, Object instance, ConfigurationPropertyName prefix, boolean fixed) {
 
         Set<ConfigurationPropertyName> keys() {
@@ -53,35 +59,25 @@ final class PropertiesBeans {
         }
     }
 
-    /** Which callbacks of a bean may run with a change. */
-    private enum Callbacks {
-        /** It has no destroy callback that would stop anything. */
-        BOTH,
-        /** All that it would stop are clients and executors, which its initialization has built and can build again. */
-        INIT,
-        /** It has to wait for a restart. */
-        NONE
-    }
+    /**
+     * What a bean has missed since it first failed with its old values too.
+     *
+     * @param twin has the values that the bean has kept, which the environment no longer has
+     */
+    private record Backlog(Changes missed, @Nullable Object twin) {}
 
     private final ConfigurableApplicationContext context;
-    private final ChildContexts children;
-    private final DeferredClosing closing;
     private final OutdatedBeans outdated;
+    private final Map<String, Backlog> backlogs = new HashMap<>();
 
-    PropertiesBeans(
-            ConfigurableApplicationContext context,
-            ChildContexts children,
-            DeferredClosing closing,
-            OutdatedBeans outdated) {
+    PropertiesBeans(ConfigurableApplicationContext context, OutdatedBeans outdated) {
         this.context = context;
-        this.children = children;
-        this.closing = closing;
         this.outdated = outdated;
     }
 
-    /** Begins a change, which does not touch the beans named in {@code skipped}. */
-    Stage open(Changes changes, Set<String> skipped) {
-        return new Stage(changes, skipped);
+    /** Drops the backlogs of the beans whose keys are back at the values that they have. */
+    void forgetCurrent() {
+        backlogs.keySet().retainAll(outdated.names());
     }
 
     /** The updates of one change. Its failures are {@link BeanCreationException}s, which name the bean. */
@@ -92,9 +88,17 @@ final class PropertiesBeans {
         private final List<Bean> waiting = new ArrayList<>();
         private final Map<String, Update> updates = new LinkedHashMap<>();
 
-        private Stage(Changes changes, Set<String> skipped) {
+        /** It does not touch the beans named in {@code skipped}, and gives those in {@code retried} their backlog. */
+        Stage(Changes changes, Set<String> skipped, Set<String> retried) {
             this.changes = changes;
-            affected(changes).forEach(bean -> (bean.fixed || skipped.contains(bean.name) ? waiting : bound).add(bean));
+            for (Bean bean : affected(changes, retried)) {
+                backlogs.computeIfPresent(bean.name, (name, old) -> new Backlog(old.missed.and(changes), old.twin));
+                (bean.fixed || skipped.contains(bean.name) ? waiting : bound).add(bean);
+            }
+        }
+
+        private Backlog backlog(Bean bean) {
+            return backlogs.getOrDefault(bean.name, new Backlog(changes, null));
         }
 
         /** Binds a twin of each bean, and changes nothing. Throws if one cannot take its values. */
@@ -103,21 +107,22 @@ final class PropertiesBeans {
         }
 
         private void prepare(Bean bean) {
-            Update update = new Update(bean, changes);
+            Update update = new Update(bean, backlog(bean).missed, null);
             if (update.copy.properties().isEmpty()) {
                 return;
             }
-            if (update.callbacks == Callbacks.NONE) {
-                waiting.add(bean);
-                return;
-            }
-            updates.put(bean.name, update);
-            // Nothing shows whether a setter reaches what is already running, or what an init method has built.
-            if ((update.callbacks == Callbacks.BOTH && BeanTraits.isResource(bean.instance))
-                    || context.getBeanFactory()
-                                    .getMergedBeanDefinition(bean.name)
-                                    .getInitMethodName()
-                            != null) {
+            // The init method of a definition is no callback that runs again.
+            boolean initMethod =
+                    context.getBeanFactory().getMergedBeanDefinition(bean.name).getInitMethodName() != null;
+            if (!BeanTraits.hasDestroyCallback(bean.instance)) {
+                updates.put(bean.name, update);
+                // Nothing shows whether a setter reaches what is already running, or what that method has built.
+                if (initMethod || BeanTraits.isResource(bean.instance)) {
+                    waiting.add(bean);
+                }
+            } else if (!initMethod && Callbacks.mayRun(bean.instance, update.twin, references(bean))) {
+                updates.put(bean.name, update);
+            } else {
                 waiting.add(bean);
             }
         }
@@ -129,17 +134,14 @@ final class PropertiesBeans {
             return updated;
         }
 
-        boolean rebuilds(String name) {
-            Update update = updates.get(name);
-            return update != null && update.callbacks == Callbacks.INIT;
-        }
-
         void apply() {
-            updates.values().forEach(update -> blaming(update.bean, () -> update.apply(update.callbacks)));
+            updates.values().forEach(update -> blaming(update.bean, update::apply));
         }
 
-        boolean isVisible() {
-            return updates.values().stream().anyMatch(update -> update.begun);
+        /** Whether the setter of a running bean has refused a value that its twin took. */
+        boolean isSealed(String name) {
+            Update update = updates.get(name);
+            return update != null && update.begun && !update.copied;
         }
 
         /**
@@ -153,44 +155,73 @@ final class PropertiesBeans {
             for (Bean bean : bound) {
                 Update update = updates.get(bean.name);
                 boolean touched = update != null && update.begun;
-                if (update != null && touched && !update.copied) {
-                    unable.add(bean.name);
-                }
+                boolean fails = isSealed(bean.name);
+                Backlog backlog = backlog(bean);
                 Update undo = null;
                 try {
-                    undo = new Update(bean, changes);
-                    if (update != null && touched) {
-                        undo.apply(update.callbacks);
+                    undo = new Update(bean, backlog.missed, backlog.twin);
+                    if (touched) {
+                        undo.apply();
                     }
                 } catch (RuntimeException e) {
-                    log.warn(
-                            "{} fails with its old values: {}",
-                            bean.name,
-                            RefreshFailure.rejected(e, false).detail());
+                    log.atLevel(backlogs.containsKey(bean.name) ? Level.DEBUG : Level.WARN)
+                            .log(
+                                    "{} fails with its old values: {}",
+                                    bean.name,
+                                    RefreshFailure.rejected(e, false).detail());
                     boolean restored = !touched || (undo != null && undo.copied);
-                    if (restored) {
-                        unable.add(bean.name);
-                    }
-                    if (!restored || (update != null && update.destroyed)) {
+                    fails |= restored;
+                    if (!restored || (touched && BeanTraits.hasDestroyCallback(bean.instance))) {
                         outdated.addPermanently(bean.name);
                     }
+                }
+                if (fails) {
+                    unable.add(bean.name);
+                    backlogs.putIfAbsent(bean.name, new Backlog(changes, undo == null ? null : undo.twin));
                 }
             }
             return unable;
         }
 
         void report() {
-            waiting.forEach(bean -> outdated.add(bean.name, bean.keys()));
-            updates.values().stream()
-                    .filter(update -> update.oldClientsInUse)
-                    .forEach(update -> outdated.add(update.bean.name, update.bean.keys()));
-            // Binding in place cannot bring back the default of a key that was removed.
             updates.forEach((name, update) -> {
+                if (backlogs.remove(name) != null && !waiting.contains(update.bean)) {
+                    outdated.removeIf(name::equals);
+                }
+                // Binding in place cannot bring back the default of a key that was removed.
                 if (update.copy.unreadable().stream().anyMatch(PropertiesBeans.this::isAbsent)) {
                     outdated.add(name, update.copy.unreadable());
                 }
+                builtAtStartFrom(update.bean).forEach(each -> outdated.add(each, update.copy.properties()));
             });
+            waiting.forEach(bean -> outdated.add(bean.name, bean.keys()));
         }
+    }
+
+    /**
+     * Spring reads its own properties at the start. This returns the pools and executors that it has built from them,
+     * also through a builder, or else the properties bean itself. Nothing shows what an application copies from its own.
+     */
+    private List<String> builtAtStartFrom(Bean bean) {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        String type = ClassUtils.getUserClass(bean.instance).getName();
+        if (!type.startsWith("org.springframework.") || type.equals(ROUTES) || BeanTraits.isResource(bean.instance)) {
+            return List.of();
+        }
+        Predicate<String> resource =
+                name -> Stream.ofNullable(beans.getSingleton(name)).anyMatch(BeanTraits::isResource);
+        List<String> users = Stream.of(beans.getDependentBeans(bean.name))
+                .flatMap(name -> Stream.concat(
+                        Stream.of(name), resource.test(name) ? Stream.of() : Stream.of(beans.getDependentBeans(name))))
+                .toList();
+        List<String> built = users.stream().filter(resource).toList();
+        return built.isEmpty() && users.stream().noneMatch(ScopedProxyUtils::isScopedTarget)
+                ? List.of(bean.name)
+                : built;
+    }
+
+    private References references(Bean bean) {
+        return new References(context.getBeanFactory(), bean.name);
     }
 
     private boolean isAbsent(ConfigurationPropertyName name) {
@@ -216,7 +247,7 @@ final class PropertiesBeans {
         return rebinder == null ? Set.of() : rebinder.getNeverRefreshable();
     }
 
-    private List<Bean> affected(Changes changes) {
+    private List<Bean> affected(Changes changes, Set<String> retried) {
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         ConfigurationPropertiesRebinder rebinder =
                 beans.getBeanProvider(ConfigurationPropertiesRebinder.class).getIfUnique();
@@ -235,15 +266,14 @@ final class PropertiesBeans {
             if (bound == null) {
                 continue;
             }
-            ConfigurationPropertyName prefix =
-                    PropertyValues.name(bound.getAnnotation().prefix());
-            if (changes.affect(prefix)
-                    || PropertyCopy.injectedKeys(instance).stream().anyMatch(changes::affect)) {
-                boolean fixed = bound.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
-                        || EurekaClients.isPart(instance)
-                        || never.contains(name)
-                        || never.contains(ClassUtils.getUserClass(instance).getName());
-                affected.add(new Bean(name, instance, prefix, fixed));
+            boolean fixed = bound.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT
+                    || EurekaClients.isPart(instance)
+                    || never.contains(name)
+                    || never.contains(ClassUtils.getUserClass(instance).getName());
+            Bean bean = new Bean(
+                    name, instance, PropertyValues.name(bound.getAnnotation().prefix()), fixed);
+            if (retried.contains(name) || bean.keys().stream().anyMatch(changes::affect)) {
+                affected.add(bean);
             }
         }
         return affected;
@@ -261,102 +291,44 @@ final class PropertiesBeans {
 
         private final Bean bean;
         private final Twins twins = new Twins(context.getBeanFactory());
+        private final Object twin;
         private final PropertyCopy copy;
-        private final References references = new References(context.getBeanFactory());
-        private final Callbacks callbacks;
         private boolean begun;
-        private boolean destroyed;
-        private boolean oldClientsInUse;
         private boolean copied;
 
-        private Update(Bean bean, Changes changes) {
+        /** Takes the values of an earlier twin, or else those of the environment. */
+        private Update(Bean bean, Changes changes, @Nullable Object earlier) {
             this.bean = bean;
-            Object twin = twins.instantiate(bean.name);
+            this.twin = earlier != null ? earlier : twins.instantiate(bean.name);
             try {
-                twins.inject(twin, bean.name);
-                bind(twin, bean.name);
+                if (earlier == null) {
+                    twins.inject(twin, bean.name);
+                    bind(twin, bean.name);
+                }
                 this.copy = new PropertyCopy(changes, twin, bean.instance, bean.prefix);
-                this.callbacks = callbacks(twin);
             } finally {
                 // A factory method may return the same object each time.
-                if (twin != bean.instance && closesOnlyItsOwn(twin)) {
-                    twins.close(twin, bean.name);
+                if (earlier == null
+                        && twin != bean.instance
+                        && twin instanceof AutoCloseable closeable
+                        && Callbacks.mayClose(twin, bean.instance, references(bean))) {
+                    twins.close(closeable, bean.name);
                 }
             }
         }
 
-        /** A twin is not initialized, so no callback would build a resource again that it has too. */
-        private Callbacks callbacks(Object twin) {
-            Object instance = bean.instance;
-            if (!BeanTraits.hasDestroyCallback(instance)) {
-                return Callbacks.BOTH;
-            }
-            BeanCode code = new BeanCode(instance).calling(references.usedBy(bean.name));
-            if (!code.mayStopSomething(BeanTraits.destroyCallbacks(instance))) {
-                // It may still stop a thread by a flag, or give back a client that is not its own.
-                return references.isOrHasResource(instance) ? Callbacks.NONE : Callbacks.BOTH;
-            }
-            Set<Object> resources = references.resourcesOf(instance);
-            List<Object> running = resources.stream().filter(BeanTraits::runs).toList();
-            boolean rebuilds = !BeanTraits.runs(instance)
-                    && !resources.isEmpty()
-                    && running.stream().allMatch(BeanTraits::isTaskPool)
-                    && (running.isEmpty() || !code.mayStartSomething(BeanTraits.initCallbacks(instance)))
-                    && references.resourcesOf(twin).isEmpty()
-                    && !code.mayWithdrawSomething(BeanTraits.destroyCallbacks(instance));
-            return rebuilds ? Callbacks.INIT : Callbacks.NONE;
-        }
-
-        /** Closing a twin must not stop what it shares with the bean, as through a static field. */
-        private boolean closesOnlyItsOwn(Object twin) {
-            if (!(twin instanceof AutoCloseable)
-                    || !new BeanCode(twin)
-                            .calling(references.usedBy(bean.name))
-                            .mayStopSomething(BeanTraits.closer(twin).stream())) {
-                return true;
-            }
-            Set<Object> resources = references.resourcesOf(twin);
-            return !resources.isEmpty() && Collections.disjoint(resources, references.resourcesOf(bean.instance));
-        }
-
-        /** Copies the values, and runs the bean's lifecycle callbacks as Spring Cloud's rebinding does. */
-        void apply(Callbacks allowed) {
+        /** Copies the values between the bean's destroy and init callbacks, as Spring Cloud's rebinding does. */
+        void apply() {
             begun = true;
-            if (allowed == Callbacks.INIT) {
-                rebuild();
-                return;
-            }
-            destroyed = BeanTraits.hasDestroyCallback(bean.instance);
             twins.destroyBean(bean.instance);
             try {
-                copyValues();
+                copy.run();
+                if (!copy.unreadable().isEmpty()) {
+                    bind(bean.instance, bean.name);
+                }
+                copied = true;
             } finally {
                 twins.initializeBean(bean.instance, bean.name);
-            }
-        }
-
-        private void copyValues() {
-            copy.run();
-            if (!copy.unreadable().isEmpty()) {
-                bind(bean.instance, bean.name);
-            }
-            copied = true;
-        }
-
-        /** Builds the new clients beside the old ones, which callers keep if that fails. */
-        private void rebuild() {
-            Set<Object> clients = references.resourcesOf(bean.instance);
-            copyValues();
-            Runnable restoreFields = References.snapshot(bean.instance);
-            try {
-                twins.initializeBean(bean.instance, bean.name);
-            } catch (RuntimeException | Error e) {
-                clients.addAll(references.resourcesOf(bean.instance));
-                restoreFields.run();
-                throw e;
-            } finally {
-                oldClientsInUse = clients.removeAll(references.heldAround(bean.name, children));
-                clients.forEach(client -> closing.close(client, bean.name));
             }
         }
     }
@@ -393,11 +365,10 @@ final class PropertiesBeans {
         }
 
         /** Releases what the constructor or factory method has opened, unless the bean has no destroy method. */
-        void close(Object twin, String name) {
-            if (twin instanceof AutoCloseable closeable
-                    && !"".equals(getMergedLocalBeanDefinition(name).getDestroyMethodName())) {
+        void close(AutoCloseable twin, String name) {
+            if (!"".equals(getMergedLocalBeanDefinition(name).getDestroyMethodName())) {
                 try {
-                    closeable.close();
+                    twin.close();
                 } catch (Exception e) {
                     log.warn(
                             "cannot close the copy of {}: {}",

@@ -75,7 +75,7 @@ final class PropertyCopy {
         return properties;
     }
 
-    /** Returns those that are not copied, since they have a setter, but neither a getter nor a field of their name. */
+    /** Returns those that are not copied, since no getter, and no field of their name, gives their value. */
     Set<ConfigurationPropertyName> unreadable() {
         return unreadable;
     }
@@ -161,8 +161,15 @@ final class PropertyCopy {
         Optional<Class<?>> held = getter.<Class<?>>map(Method::getReturnType).or(() -> field.map(Field::getType));
         Function<Object, Optional<Object>> read = bean -> getter.map(method -> call(method, bean))
                 .or(() -> field.map(found -> ReflectionUtils.getField(found, bean)));
-        Object value = read.apply(from).orElse(null);
         properties.add(name);
+        Object value;
+        try {
+            value = read.apply(from).orElse(null);
+        } catch (RuntimeException unbound) {
+            // The getter of Kotlin's "lateinit" throws while the property has no value.
+            unreadable.add(name);
+            return;
+        }
         held.flatMap(valueType -> setters.stream()
                         .filter(setter -> ClassUtils.isAssignable(setter.getParameterTypes()[0], valueType))
                         .findFirst())
@@ -189,9 +196,9 @@ final class PropertyCopy {
     }
 
     private static Optional<Field> field(Class<?> type, String name) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, fields::add, field -> isNamed(field.getName(), name));
-        return fields.stream().filter(Field::trySetAccessible).findFirst();
+        return BeanTraits.fields(type).stream()
+                .filter(field -> isNamed(field.getName(), name) && field.trySetAccessible())
+                .findFirst();
     }
 
     private static boolean isNamed(String member, String name) {

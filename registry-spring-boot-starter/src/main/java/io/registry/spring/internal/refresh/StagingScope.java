@@ -108,12 +108,11 @@ final class StagingScope extends RefreshScope {
 
     private volatile @Nullable Stage stage;
 
-    StagingScope(
-            RefreshScope original, ConfigurableApplicationContext context, KeyReads reads, DeferredClosing closing) {
+    StagingScope(RefreshScope original, ConfigurableApplicationContext context, KeyReads reads) {
         this.original = original;
         this.beans = context.getBeanFactory();
         this.reads = reads;
-        this.closing = closing;
+        this.closing = new DeferredClosing(beans);
         reads.shareWith(key -> {
             Instance instance = CREATING.get();
             if (instance != null) {
@@ -208,11 +207,14 @@ final class StagingScope extends RefreshScope {
         }
     }
 
-    /** Begins a change, once no caller is creating an instance. The beans named in {@code skipped} keep theirs. */
+    /**
+     * Begins a change, once no caller is creating an instance. The beans named in {@code skipped} keep theirs, and those
+     * in {@code retried} get a new one whatever has changed.
+     */
     @SuppressWarnings("LockNotBeforeTry") // closing the stage unlocks
-    Stage open(Changes changes, Set<String> skipped) {
+    Stage open(Changes changes, Set<String> skipped, Set<String> retried) {
         trial.writeLock().lock();
-        Stage opened = new Stage(changes, skipped);
+        Stage opened = new Stage(changes, skipped, retried);
         stage = opened;
         return opened;
     }
@@ -223,14 +225,16 @@ final class StagingScope extends RefreshScope {
         private final Changes changes;
         private final Map<String, Instance> created = new LinkedHashMap<>();
         private final Set<String> skipped;
+        private final Set<String> retried;
         /** The changed keys that each instance in use is made of; none for those that the change does not affect. */
         private final Map<String, Set<ConfigurationPropertyName>> affected = new HashMap<>();
 
         private Predicate<String> replaceable = name -> true;
 
-        private Stage(Changes changes, Set<String> skipped) {
+        private Stage(Changes changes, Set<String> skipped, Set<String> retried) {
             this.changes = changes;
             this.skipped = skipped;
+            this.retried = retried;
         }
 
         /** Finds the instances that have read a changed key. */
@@ -296,12 +300,13 @@ final class StagingScope extends RefreshScope {
 
         private Set<ConfigurationPropertyName> changedKeys(String name) {
             Set<ConfigurationPropertyName> keys = new HashSet<>();
-            for (Instance part : parts(name).values()) {
+            parts(name).forEach((each, part) -> {
                 keys.addAll(changes.among(part.keys));
-                if (keepsEnvironment(part) && !EurekaClients.isPart(part.bean)) {
+                if (retried.contains(BeanTraits.publicName(each))
+                        || (!changes.isEmpty() && keepsEnvironment(part) && !EurekaClients.isPart(part.bean))) {
                     keys.add(ConfigurationPropertyName.EMPTY);
                 }
-            }
+            });
             return keys;
         }
 
@@ -313,11 +318,9 @@ final class StagingScope extends RefreshScope {
             Set<String> dependencies = new HashSet<>();
             Map<String, Instance> parts = parts(name);
             for (String part : parts.keySet()) {
-                addDependencies(part, dependencies);
-                if (ScopedProxyUtils.isScopedTarget(part)) {
-                    // Spring records a call of another @Bean method under the name of the proxy.
-                    addDependencies(ScopedProxyUtils.getOriginalBeanName(part), dependencies);
-                }
+                dependencies.addAll(BeanTraits.related(part, beans::getDependenciesForBean));
+                // Spring records a call of another @Bean method under the name of the proxy.
+                dependencies.addAll(BeanTraits.related(BeanTraits.publicName(part), beans::getDependenciesForBean));
             }
             boolean any = parts.entrySet().stream().anyMatch(part -> looksUpBeans(part.getKey(), part.getValue()));
             return updated.entrySet().stream()
@@ -327,13 +330,14 @@ final class StagingScope extends RefreshScope {
         }
 
         /**
-         * Whether a bean has failed because its instance holds something exclusive, such as a port or a lock. A second
-         * instance then fails in the same way with the old values, which the environment must have again.
+         * Whether a bean may have failed because its instance holds something exclusive, such as a port or a lock. A
+         * second instance then fails in the same way with the old values, which the environment must have again.
          */
         boolean conflictsWithItself(String name, Throwable failure) {
             Instance old = latest.get(name);
             Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
-            if (old == null || !(cause instanceof BindException || new References(beans).isOrHasResource(old.bean))) {
+            if (old == null
+                    || !(cause instanceof BindException || isOrHasResource(name, BeanTraits.target(old.bean)))) {
                 return false;
             }
             replaceable = name::equals;
@@ -347,9 +351,13 @@ final class StagingScope extends RefreshScope {
             }
         }
 
-        /** Returns the changed keys of each bean that got a new instance. */
-        Map<String, Set<ConfigurationPropertyName>> replaced() {
-            return created.keySet().stream().collect(Collectors.toMap(BeanTraits::publicName, this::keysOf));
+        private boolean isOrHasResource(String name, Object bean) {
+            return BeanTraits.isResource(bean)
+                    || !new References(beans, name).resourcesOf(bean).isEmpty();
+        }
+
+        boolean isEmpty() {
+            return created.isEmpty();
         }
 
         void report(OutdatedBeans outdated) {
@@ -416,24 +424,16 @@ final class StagingScope extends RefreshScope {
         return parts;
     }
 
-    private void addDependencies(String name, Set<String> found) {
-        for (String dependency : beans.getDependenciesForBean(name)) {
-            if (found.add(dependency)) {
-                addDependencies(dependency, found);
-            }
-        }
-    }
-
     /** Spring records no dependency for a lookup or an expression, so such a bean may be made of any other. */
     private boolean looksUpBeans(String name, Instance instance) {
         Class<?> type = ClassUtils.getUserClass(instance.bean);
-        List<Field> fields = fields(type);
+        List<Field> fields = BeanTraits.fields(type);
         List<Executable> creators = new ArrayList<>(List.of(type.getDeclaredConstructors()));
         if (beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
             Executable factory = definition.getResolvedFactoryMethod();
             if (factory != null) {
                 creators.add(factory);
-                fields.addAll(fields(factory.getDeclaringClass()));
+                fields.addAll(BeanTraits.fields(factory.getDeclaringClass()));
             }
         }
         List<AnnotatedElement> injected = new ArrayList<>(fields);
@@ -454,13 +454,7 @@ final class StagingScope extends RefreshScope {
 
     /** Such a bean may have read any key since its creation. */
     private static boolean keepsEnvironment(Instance instance) {
-        return fields(ClassUtils.getUserClass(instance.bean)).stream()
+        return BeanTraits.fields(instance.bean.getClass()).stream()
                 .anyMatch(field -> PropertyResolver.class.isAssignableFrom(field.getType()));
-    }
-
-    private static List<Field> fields(Class<?> type) {
-        List<Field> fields = new ArrayList<>();
-        ReflectionUtils.doWithFields(type, fields::add);
-        return fields;
     }
 }

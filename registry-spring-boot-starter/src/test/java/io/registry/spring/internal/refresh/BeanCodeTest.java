@@ -4,33 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BeanCodeTest {
 
-    record Shop(int limit) {}
+    public static class Harmless {
+        public void end() {}
+    }
 
-    record Keeper(Shop shop) {}
+    private static boolean staysInside(Object bean) throws NoSuchMethodException {
+        return new BeanCode(bean)
+                .of(Stream.of(bean.getClass().getMethod("end")))
+                .stayInside();
+    }
 
     /** Tools that encrypt an application leave such files, and decrypt them only when a class is loaded. */
     @Test
-    void aBeanWithAGarbledClassFileMayHaveCopied() {
-        Shop shop = new Shop(1);
-        Keeper keeper = new Keeper(shop);
-        assertThat(new BeanCode(keeper).mayCopyFrom(shop, null, null)).isFalse();
+    void theCallbackOfAGarbledClassFileMayReachAnything() throws Exception {
+        assertThat(staysInside(new Harmless())).isTrue();
 
-        Thread thread = Thread.currentThread();
-        ClassLoader original = thread.getContextClassLoader();
-        thread.setContextClassLoader(new ClassLoader(original) {
+        URL classes = Harmless.class.getProtectionDomain().getCodeSource().getLocation();
+        try (URLClassLoader garbling = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader()) {
             @Override
             public InputStream getResourceAsStream(String name) {
                 return new ByteArrayInputStream(new byte[4]);
             }
-        });
-        try {
-            assertThat(new BeanCode(keeper).mayCopyFrom(shop, null, null)).isTrue();
-        } finally {
-            thread.setContextClassLoader(original);
+        }) {
+            assertThat(staysInside(garbling.loadClass(Harmless.class.getName())
+                            .getConstructor()
+                            .newInstance()))
+                    .isFalse();
         }
     }
 }

@@ -1,0 +1,66 @@
+package io.registry.spring.internal.refresh;
+
+import io.registry.spring.internal.refresh.BeanCode.Action;
+import io.registry.spring.internal.refresh.BeanCode.Steps;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+
+/**
+ * Decides whether the destroy and init callbacks of a properties bean may run with a change. They may, unless the first
+ * would lose work, or end something that the second does not begin again. Each condition has a bean in the table of
+ * {@code OrdinaryBeansIT}.
+ */
+final class Callbacks {
+
+    private Callbacks() {}
+
+    /** The twin is bound and not initialized, so it shows what the bean had before its init callback. */
+    static boolean mayRun(Object bean, Object twin, References references) {
+        BeanCode code = new BeanCode(bean);
+        Steps init = code.of(BeanTraits.initCallbacks(bean));
+        Steps destroy = code.of(BeanTraits.destroyCallbacks(bean));
+        if (BeanTraits.runs(bean) || (destroy.callJdk("shutdownNow") && !destroy.callJdk("awaitTermination"))) {
+            return false;
+        }
+        boolean renewsSomething = false;
+        for (Field field : BeanTraits.fields(bean.getClass())) {
+            Set<Object> held = references.resourcesIn(field, bean);
+            boolean flag = field.getType() == boolean.class || field.getType() == AtomicBoolean.class;
+            boolean reset = destroy.on(field).contains(Action.WRITE);
+            boolean ended = !held.isEmpty() || destroy.on(field).contains(Action.CLOSE) || (flag && reset);
+            boolean emptyInTwin = references.resourcesIn(field, twin).isEmpty();
+            List<Action> inInit = init.on(field);
+            boolean built = inInit.contains(Action.WRITE)
+                    ? emptyInTwin || !Modifier.isFinal(field.getModifiers())
+                    : emptyInTwin && !inInit.isEmpty() && !held.isEmpty();
+            boolean renewed = built || (reset && code.fillsOnFirstUse(field));
+            if ((ended && !renewed)
+                    || ((ended || flag) && !reset && init.writeOnce(field))
+                    || held.stream().anyMatch(each -> dropsWork(each) || references.isLent(each))) {
+                return false;
+            }
+            renewsSomething |= renewed && (ended || reset);
+        }
+        return renewsSomething
+                || (!BeanTraits.isResource(bean)
+                        && (BeanTraits.initCallbacks(bean).findAny().isPresent() || destroy.stayInside()));
+    }
+
+    /** A pool aborts the connections that it has lent, and Spring's executors cancel their tasks. */
+    private static boolean dropsWork(Object resource) {
+        return BeanTraits.lendsConnections(resource) || resource instanceof ExecutorConfigurationSupport;
+    }
+
+    /** Closing a twin must not stop what it shares with the bean, as through a static field. */
+    static boolean mayClose(Object twin, Object bean, References references) {
+        Set<Object> own = references.resourcesOf(twin);
+        return own.isEmpty()
+                ? new BeanCode(twin).of(BeanTraits.closer(twin).stream()).stayInside()
+                : Collections.disjoint(own, references.resourcesOf(bean));
+    }
+}
