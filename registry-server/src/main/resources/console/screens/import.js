@@ -3,6 +3,7 @@
 /** @import {Changed, ImportReport, Malformed, Name, Preview} from '../types/entries.js' */
 import {announce, openDialog, propose} from '../action.js';
 import {send} from '../api.js';
+import {inChinese} from '../lang/zh/import-errors.js';
 import {html, nothing, render} from '../lit.js';
 import {once} from '../live.js';
 import {namespaceName} from '../namespaces.js';
@@ -11,7 +12,7 @@ import {configPermission, entryKey} from '../parts/editor.js';
 import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
-import {t} from '../text.js';
+import {language, t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
 
 /** The server closes the connection of a larger upload, so the browser would not see its refusal. */
@@ -55,9 +56,16 @@ export function view() {
     current &&
       (current.report
         ? result(current.report)
-        : loaded(current.preview ?? {}, data => review(current, data), configPermission('discover', {namespaceId}))),
+        : loaded(worded(current.preview), data => review(current, data), configPermission('discover', {namespaceId}))),
   ];
 }
+
+/** @param {string} message */
+const translated = message => (language === 'zh' ? inChinese(message) : message);
+
+/** @param {Result<Preview>} preview @returns {Result<Preview>} */
+const worded = (preview = {}) =>
+  preview.failure ? {failure: {...preview.failure, message: translated(preview.failure.message)}} : preview;
 
 /** @param {Event} event */
 async function choose(event) {
@@ -158,7 +166,7 @@ function malformedWritten(preview, policy) {
 
 /** @param {{file: string, reason: string}[]} rows */
 function files(rows) {
-  const page = pageOf(rows.map((row, index) => ({...row, index})));
+  const page = pageOf(rows.map(({file, reason}, index) => ({file, reason: translated(reason), index})));
   const columns = /** @type {const} */ (['file', 'reason']);
   return [
     table(

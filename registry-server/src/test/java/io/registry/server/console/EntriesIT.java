@@ -100,6 +100,20 @@ class EntriesIT extends BrowserSuite {
     }
 
     @Test
+    void theErrorsOfAnArchiveAreTranslated() throws IOException {
+        tab.go("import?namespaceId=public");
+        page.getByText("中文").click();
+        try {
+            upload(tab, new byte[100]);
+            tab.sees("文件：不完整，或不是 zip 格式（应为：zip 压缩包");
+            upload(tab, Entries.zip("G/a b", "x"));
+            tab.sees("dataId 含有非法字符：a b");
+        } finally {
+            page.getByText("English").click();
+        }
+    }
+
+    @Test
     void selectedLinesAreCopiedInEitherDirection() {
         entries.publish("stage", "G/a.yaml", "db: stage\npool: 20\nx: 1\nlast: 1\nnew: 1", "");
         entries.publish("live", "G/a.yaml", "db: live\npool: 10\nx: 1\nlast: 1", "&desc=kept");
