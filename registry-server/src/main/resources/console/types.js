@@ -21,7 +21,7 @@
 /**
  * @typedef {{number: number, atMillis: number, kind: string, service?: Service, ip?: string, port?: number,
  *   clientId?: string, protocol?: string, address?: string, user?: string, cause?: string, detail?: string,
- *   count?: number}} HistoryEvent
+ *   count?: number, resource?: string}} HistoryEvent
  * @typedef {{entries: {event: HistoryEvent, members: string[]}[], next?: string}} History
  * @typedef {{services: number, instances: number, connections: number, subscriptions: number}} Figures
  * @typedef {{address: string, up: boolean, waiting: number, lagMillis: number, differing: number}} Peer

@@ -66,6 +66,10 @@ export function denialCause(error = '') {
   return term('cause', cause, sentence ? `${term('cause', opening)}: ${sentence}` : cause);
 }
 
+/** A connection has no heartbeats: it times out if its client was asked to move. @param {{cause?: string, clientId?: string}} event */
+export const instanceCause = ({cause, clientId = '#'}) =>
+  cause === 'silence' && !clientId.includes('#') ? t('notMoved') : term('cause', cause);
+
 /** @param {string} call */
 function classify(call) {
   const [method, path = ''] = call.split(' ');

@@ -99,6 +99,7 @@ function preview({instances, services, emptiedCount, emptied}) {
     ${emptiedCount > emptied.length ? t('andMore', emptiedCount - emptied.length) : nothing} ${t('emptyProtection')}
   </div>`;
   return html`<p>${t('drainEffect', instances, services)}</p>
+    <p>${t('consumerCaches')}</p>
     ${emptiedCount ? notice('bad', list) : notice('good', t('noneEmptied'))}`;
 }
 

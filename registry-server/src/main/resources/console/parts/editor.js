@@ -8,6 +8,7 @@ import {namespaceName} from '../namespaces.js';
 import {chosenNamespace, link, redraw, route} from '../route.js';
 import {t} from '../text.js';
 import {notice, tabs} from '../ui.js';
+import {nameOf} from './applications.js';
 
 const PATH = 'admin/cs/config';
 /** Matches no text, so the write succeeds only if the entry does not exist. */
@@ -127,7 +128,7 @@ export function shareOf(data, grayName = '') {
 /** Names the first of `total` listeners. @param {Listener[]} rows @param {number} total */
 export function named(rows, total) {
   const shown = rows.slice(0, LISTENERS_NAMED);
-  return html`${shown.map(({application, ip, clientIp}) => html`<span class="tag">${application} ${clientIp ?? ip}</span>`)}
+  return html`${shown.map(row => html`<span class="tag">${nameOf(row)} ${row.clientIp ?? row.ip}</span>`)}
   ${shown.length && total > shown.length ? t('andMore', total - shown.length) : ''}`;
 }
 
@@ -154,7 +155,7 @@ export function recipients(key, all) {
       pageItems.filter(row => all || !row.grayName),
       total,
     )}
-    ${unreachable && t('unreachable', unreachable.join(', '))}
+    ${unreachable && t('unreachable', unreachable.join(', '))} ${t('readersAtStart')}
   </p>`;
 }
 

@@ -7,7 +7,7 @@ import {link} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
 import {addressLink, badge, memberName, placeOf, serviceLink, table, textLink} from '../ui.js';
-import {callName, denialCause} from './calls.js';
+import {callName, denialCause, instanceCause} from './calls.js';
 
 /** @type {Record<string, import('../ui.js').Tone>} */
 const TONES = {
@@ -83,6 +83,7 @@ function subject(event, members) {
   const {entry, values} = parse(event);
   const namespaceId = values.customNamespaceId ?? values.namespaceId ?? values.namespace;
   if (event.service) return serviceLink(event.service);
+  if (event.resource) return denied(event.resource);
   if (entry) return [textLink(entry.dataId, link('entry', entry)), placeOf(entry)];
   if (namespaceId) return html`${namespaceName(namespaceId)}<small>${t('namespace')}</small>`;
   if (values.username) return html`${values.username}<small>${t('user')}</small>`;
@@ -90,12 +91,19 @@ function subject(event, members) {
   return ofMember ? html`${names(members)}<small>${t('member')}</small>` : nothing;
 }
 
+/** Names an entry as elsewhere, and anything wider as its permission. @param {string} resource */
+function denied(resource) {
+  const [, namespaceId = '', groupName = '', dataId] = /^([^:*]+):([^*]+?):config\/([^*]+)$/.exec(resource) ?? [];
+  const entry = dataId && {namespaceId, groupName, dataId};
+  return entry ? [textLink(entry.dataId, link('entry', entry)), placeOf(entry)] : html`<code>${resource}</code>`;
+}
+
 /** @param {HistoryEvent} event */
 function cause(event) {
   const {kind, cause = '', count, clientId = ''} = event;
   const {grayName, tag} = parse(event).values;
   const run = /^incarnation (\d+)$/.exec(cause)?.[1];
-  let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : term('cause', cause);
+  let text = kind === 'operated' ? callName(cause, Boolean(grayName ?? tag)) : instanceCause(event);
   if (kind === 'refused') text = denialCause(cause);
   if (run) text = kind === 'stopped' ? t('orderlyStop') : run === '1' ? t('firstStart') : t('restart', Number(run) - 1);
   // The id of a member's imports; that of an HTTP client has a #.

@@ -9,6 +9,7 @@ import {once} from '../live.js';
 import {redraw} from '../route.js';
 import {t} from '../text.js';
 import {loaded, notice, valueOf} from '../ui.js';
+import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
 import {messageField, named, shareOf} from './editor.js';
@@ -86,12 +87,13 @@ const toggled = (list, item) => (list.includes(item) ? list.filter(other => othe
 /** @typedef {{label: string, picked: boolean, toggle: () => string}} Offer `toggle` returns the new rule. */
 
 /** @param {Listener} listener @param {string} rule @returns {Offer[]} */
-function addressOffers({application, clientIp}, rule) {
+function addressOffers(listener, rule) {
+  const {clientIp} = listener;
   if (!clientIp) return [];
   const list = items(rule);
   return [
     {
-      label: `${application} ${clientIp}`,
+      label: `${nameOf(listener)} ${clientIp}`.trim(),
       picked: list.includes(clientIp),
       toggle: () => toggled(list, clientIp).join(),
     },

@@ -8,6 +8,7 @@ import {watch} from '../live.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
 import {addressLink, badge, button, icon, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
+import {instanceCause} from './calls.js';
 import {checkReason} from './checks.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, weightField} from './overrides.js';
@@ -60,7 +61,7 @@ function client({clientId, source}) {
 
 /** @param {Instance} row @param {Check[]} checks */
 function why(row, checks) {
-  if (row.atMillis) return `${term('cause', row.cause)}, ${time(row.atMillis)}`;
+  if (row.atMillis) return `${instanceCause(row)}, ${time(row.atMillis)}`;
   if (row.state === 'disabled') return t(row.registered?.enabled === false ? 'byClient' : 'byOperator');
   if (row.state !== 'unhealthy') return nothing;
   if (row.source === 'mirror') return t('onOtherSide');
@@ -179,7 +180,7 @@ function remove(row) {
     ...common(row),
     title: t('remove'),
     dangerous: true,
-    effect: () => t(isPersistent(row) ? 'removePersistent' : 'removeEphemeral'),
+    effect: () => (isPersistent(row) ? `${t('removePersistent')} ${t('consumerCaches')}` : t('removeEphemeral')),
     calls: () => ({method: 'DELETE', path: PATH, params: {...target(row), ephemeral: !isPersistent(row)}}),
     undo: () => registration(row),
   });

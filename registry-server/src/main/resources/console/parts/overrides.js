@@ -79,6 +79,7 @@ export const disable = row =>
         ${t('disableEffect')}
         <strong>${t(expiresAfterSeconds ? 'disabledUntilExpiry' : 'disabledUntilEnabled')}</strong>
       </p>`,
+      html`<p>${t('consumerCaches')}</p>`,
       html`<p>${t('disableScope', `${row.ip}:${row.port}`)}</p>`,
       address && (address.weight !== undefined || metadataParam(address.metadata))
         ? notice('warn', t('sharesExpiry', expiry(address)))

@@ -55,8 +55,13 @@ function sentences({reason, subject, text, advice, values = {}}) {
   };
   /** @param {string} family */
   const fill = family => term(family, reason).replace(/\{(\w+)\}/g, (_, name) => words[name] ?? '');
-  const more = omitted ? ` ${t('moreOfKind', Number(omitted))}` : '';
-  return {text: fill('text') + more, advice: fill('advice'), lang: nothing};
+  const parts = [
+    fill('text'),
+    values.resource && t('deniedResource', values.resource),
+    values.inferredApplication && t('clientRegisters', values.inferredApplication),
+    omitted && t('moreOfKind', Number(omitted)),
+  ];
+  return {text: parts.filter(Boolean).join(' '), advice: fill('advice'), lang: nothing};
 }
 
 /** @param {Problem} problem */

@@ -3,6 +3,7 @@
 import {html} from '../lit.js';
 import {t, term} from '../text.js';
 import {addressLink, badge, serviceLink, table, memberName} from '../ui.js';
+import {nameCell} from './applications.js';
 
 /** @param {Consumer[]} rows @param {boolean} sortable @param {string} [ip] The address that they were asked about. */
 export function subscriptionTable(rows, sortable, ip) {
@@ -14,7 +15,7 @@ export function subscriptionTable(rows, sortable, ip) {
       {
         title: t('application'),
         sort: by('application'),
-        cell: row => html`${row.application}<small>${row.agent}</small>`,
+        cell: row => html`${nameCell(row)}<small>${row.agent}</small>`,
       },
       {title: t('address'), sort: by('address'), cell: address},
       {

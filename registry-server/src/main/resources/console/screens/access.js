@@ -3,6 +3,7 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {once, watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
+import {denialCause} from '../parts/calls.js';
 import {eventTable} from '../parts/events.js';
 import {sources} from '../parts/login-sources.js';
 import {permissions} from '../parts/permissions.js';
@@ -71,6 +72,7 @@ function denied() {
                     sort: 'resource',
                     cell: ({denial}) => html`${resource(denial.resource)}<small>${denial.action}</small>`,
                   },
+                  {title: t('cause'), cell: ({denial}) => denialCause(denial.reason)},
                   {title: t('calls'), sort: 'count', kind: 'number', cell: row => count(row.count)},
                   {title: t('time'), sort: 'time', cell: row => ago(row.lastMillis)},
                   {title: t('actions'), kind: 'actions', cell: remedy},

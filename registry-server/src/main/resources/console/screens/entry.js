@@ -3,6 +3,7 @@
 import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
+import {nameCell} from '../parts/applications.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {
   ABSENT,
@@ -205,7 +206,7 @@ function listeners(key, need, gray) {
             {
               title: t('application'),
               sort: 'application',
-              cell: row => html`${row.application}<small>${term('protocol', row.protocol)}</small>`,
+              cell: row => html`${nameCell(row)}<small>${term('protocol', row.protocol)}</small>`,
             },
             {
               title: t('address'),

@@ -3,6 +3,7 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaceName} from '../namespaces.js';
+import {nameOf} from '../parts/applications.js';
 import {here, listing, route} from '../route.js';
 import {count, fromNow, t, term, time} from '../text.js';
 import {
@@ -220,7 +221,7 @@ function consumers({consumers: first, consumersThere}) {
   /** @type {Map<string, string[]>} */
   const addresses = new Map();
   for (const {application, ip} of first) {
-    const name = application && application !== 'unknown' ? application : t('unnamedApplication');
+    const name = nameOf({application}) || t('unnamedApplication');
     addresses.set(name, [...(addresses.get(name) ?? []), ip]);
   }
   return card(

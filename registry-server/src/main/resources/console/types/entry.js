@@ -11,7 +11,7 @@
  * @typedef {Rule & {grayName: string, modifyTime: number}} Release
  * @typedef {Entry & Release & {createTime: number, hasPlainText: boolean}} GrayText
  * @typedef {{ip: string, application: string, protocol: string, member: string, current: boolean, grayName?: string,
- *   clientIp?: string, labels?: Record<string, string>}} Listener
+ *   clientIp?: string, labels?: Record<string, string>, inferredApplication?: string}} Listener
  * @typedef {{entryId: string, md5: string, behind: number, listeners: Page<Listener>,
  *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,

@@ -23,7 +23,7 @@
  *   callees: GraphNode[], calleesOmitted: number, calleesHidden: number}} Graph
  * @typedef {{service: Service, clusters: string, clientId: string, ip: string, application: string, agent: string,
  *   protocol: string, member: string, revision: number, sentRevision: number, acknowledgedRevision: number,
- *   behindSeconds?: number, holds?: boolean, clientIp?: string}} Consumer
+ *   behindSeconds?: number, holds?: boolean, clientIp?: string, inferredApplication?: string}} Consumer
  * @typedef {{id: string, addresses: string[], expiresAtMillis?: number, network?: string, zone?: string}} Drain
  * @typedef {{name: string, networks: string[]}} Zone
  * @typedef {{namespaceId: string, groupName?: string, serviceName?: string, nearby: boolean, minInstances: number,

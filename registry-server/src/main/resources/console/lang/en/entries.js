@@ -24,7 +24,8 @@ export default {
   'entries.selectAll': 'Select all {0} that match',
   'entries.selected': '{0} of {1} selected',
   'entries.delete': 'Delete',
-  'entries.deleteEffect': 'Deletes {0} from {1}. Listeners lose the texts at once.',
+  'entries.deleteEffect':
+    'Deletes {0} from {1}. Listeners lose the texts at once, and other applications at their next start.',
   'entries.wayBack':
     'While the history keeps them, you can restore single entries under Deleted, or all under Point in time.',
   'entries.deleted': 'Deleted {0}.',

@@ -8,6 +8,8 @@ export default {
   entryOverview: 'Overview',
   listeners: 'Listeners',
   noListeners: 'No client listens.',
+  readersAtStart:
+    'Applications that read the entry without listening are not listed, and are affected at their next start.',
   listenersReached: 'Listeners that get this change at once ({0}):',
   listenersUnknown: 'The listeners could not be listed. They get this change at once.',
   noEntry: 'This entry does not exist.',

@@ -41,7 +41,7 @@ export default {
   disable: 'Disable',
   removeEphemeral:
     'If its client is alive, it registers again within seconds. To take it out of traffic, disable it instead.',
-  removePersistent: 'The instance is deregistered, and consumers lose it at once.',
+  removePersistent: 'The instance is deregistered, and leaves the list of its service.',
   overrides: 'Overrides',
   scope: 'Applies to',
   'scope.incarnation': 'This registration',
@@ -98,10 +98,12 @@ export default {
   seeCheck: 'See its health check',
   registerInstance: 'Register instance',
   registerEffect:
-    'Consumers get this instance at once, and it replaces any at the same address and port. The server then checks it as its cluster says: by default, by a TCP connection.',
-  editPersistent: 'Changes the registration itself. Consumers get the new values at once.',
+    'Subscribers get this instance at once, and it replaces any at the same address and port. The server then checks it as its cluster says: by default, by a TCP connection.',
+  editPersistent: 'Changes the registration itself. Subscribers get the new values at once.',
   stillOverridden: 'An override sets other values for this instance, and keeps precedence.',
-  disableEffect: 'Consumers lose this instance at once; it stays registered.',
+  disableEffect: 'The instance leaves the list of its service, but stays registered.',
+  consumerCaches:
+    'Subscribers are told at once, but calls can go on: Spring Cloud’s load balancer caches a list for 35 s by default, and other clients poll. Wait for them before you stop an instance.',
   disabledUntilEnabled: 'It stays disabled until you enable it.',
   disabledUntilExpiry: 'At the expiry it gets traffic again by itself.',
   disableScope:
@@ -158,7 +160,7 @@ export default {
   markHealthy: 'Mark healthy',
   markUnhealthy: 'Mark unhealthy',
   markEffect:
-    'Consumers see this at once. It holds until you change it, or the instance is registered again or gets a check.',
+    'Subscribers are told at once. It holds until you change it, or the instance is registered again or gets a check.',
 
   // Who calls whom
   whoCallsWhom: 'Who calls whom',
@@ -166,6 +168,8 @@ export default {
   callees: 'Calls',
   noCallers: 'No other application subscribes to this service.',
   noCallees: 'No subscriptions of its clients to other services are known.',
+  inferredName: 'It declares no name, and is named after what it registers.',
+  noName: 'It declares no name, and none can be inferred. Java clients take theirs from -Dproject.name.',
   unnamedClients: 'Unnamed clients',
   unnamedNote:
     'Unnamed clients give no application name, and match no service that you may see. Java clients take their name from the property project.name.',

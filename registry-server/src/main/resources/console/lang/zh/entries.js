@@ -24,7 +24,7 @@ export default {
   'entries.selectAll': '选择全部 {0} 个匹配项',
   'entries.selected': '已选 {0} 个，共 {1} 个',
   'entries.delete': '删除',
-  'entries.deleteEffect': '将从 {1} 中删除 {0}，监听者会立即失去这些配置。',
+  'entries.deleteEffect': '将从 {1} 中删除 {0}，监听者会立即失去这些配置，其他应用则在下次启动时失去。',
   'entries.wayBack': '只要历史版本仍在保留期内，就可以在“已删除”中逐个恢复，或用“按时间点恢复”全部找回。',
   'entries.deleted': '已删除 {0}。',
   'entries.restore': '恢复…',

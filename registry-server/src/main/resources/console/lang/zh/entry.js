@@ -8,6 +8,7 @@ export default {
   entryOverview: '概览',
   listeners: '监听者',
   noListeners: '没有客户端在监听。',
+  readersAtStart: '只读取而不监听此配置的应用不会列出，它们将在下次启动时受到影响。',
   listenersReached: '将立即收到此变更的监听者（{0}）：',
   listenersUnknown: '无法列出监听者。它们将立即收到此变更。',
   noEntry: '该配置不存在。',

@@ -40,7 +40,7 @@ export default {
   enableEffect: '消费者将重新获得该实例。',
   disable: '下线',
   removeEphemeral: '若客户端仍在运行，数秒内会重新注册。如需摘除流量，请使用“下线”。',
-  removePersistent: '该实例将被注销，并立即从消费者列表中移除。',
+  removePersistent: '该实例将被注销，并从服务的实例列表中移除。',
   overrides: '覆盖设置',
   scope: '作用范围',
   'scope.incarnation': '本次注册',
@@ -96,10 +96,12 @@ export default {
   seeCheck: '查看健康检查',
   registerInstance: '注册实例',
   registerEffect:
-    '消费者会立即获得该实例，相同地址和端口的已有实例将被替换。之后服务端按所在集群的设置检查它，默认为 TCP 连接检查。',
-  editPersistent: '直接修改注册信息，消费者会立即收到新值。',
+    '订阅者会立即获得该实例，相同地址和端口的已有实例将被替换。之后服务端按所在集群的设置检查它，默认为 TCP 连接检查。',
+  editPersistent: '直接修改注册信息，订阅者会立即收到新值。',
   stillOverridden: '该实例存在覆盖设置，覆盖值仍然优先。',
-  disableEffect: '该实例立即从消费者列表中移除，但仍保持注册。',
+  disableEffect: '该实例将从服务的实例列表中移除，但仍保持注册。',
+  consumerCaches:
+    '订阅者会立即收到通知，但调用可能还会继续：Spring Cloud 的负载均衡器默认将列表缓存 35 秒，另一些客户端靠轮询获知。请等它们更新后再停止实例。',
   disabledUntilEnabled: '在你重新上线之前，它将一直保持下线。',
   disabledUntilExpiry: '到期后它会自动重新接收流量。',
   disableScope: '此设置对该服务中注册在 {0} 的任何实例都有效，应用重启后也是如此。若应用换了地址或端口，则会接收流量。',
@@ -149,7 +151,7 @@ export default {
   checksNote: '连接被拒绝或状态码不符（302 和 503 除外）时立即判为不健康；其他失败以及恢复默认需要连续三次相同的结果。',
   markHealthy: '标记为健康',
   markUnhealthy: '标记为不健康',
-  markEffect: '消费者会立即看到此变化。在你再次更改、实例重新注册或启用检查之前一直有效。',
+  markEffect: '订阅者会立即收到通知。在你再次更改、实例重新注册或启用检查之前一直有效。',
 
   // Who calls whom
   whoCallsWhom: '调用关系',
@@ -157,6 +159,8 @@ export default {
   callees: '依赖的服务',
   noCallers: '没有其他应用订阅该服务。',
   noCallees: '未发现其客户端订阅其他服务。',
+  inferredName: '该客户端未声明应用名，此名称取自它注册的服务。',
+  noName: '该客户端未声明应用名，也无法推断。Java 客户端的应用名取自 -Dproject.name。',
   unnamedClients: '未命名的客户端',
   unnamedNote: '未命名的客户端没有提供应用名，也不对应任何你有权查看的服务。Java 客户端的应用名取自属性 project.name。',
   subscriptionCount: '{0} 个订阅',

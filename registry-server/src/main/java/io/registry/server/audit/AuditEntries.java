@@ -50,11 +50,18 @@ final class AuditEntries {
     /** Does not aggregate rejections; {@link RejectionCounter} does. */
     static List<AuditEntry> of(long atMillis, RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceAdded added) {
-            return List.of(of(atMillis, AuditEntry.Kind.CAME, added.service(), added.instance(), added.source(), ""));
+            String detail = added.isNew() ? "" : AuditEntry.RECORD_ONLY;
+            return List.of(
+                    of(atMillis, AuditEntry.Kind.CAME, added.service(), added.instance(), added.source(), detail));
         }
         if (event instanceof RegistryEvent.InstanceRemoved removed) {
-            return List.of(
-                    of(atMillis, AuditEntry.Kind.GONE, removed.service(), removed.instance(), removed.source(), ""));
+            return List.of(of(
+                    atMillis,
+                    AuditEntry.Kind.GONE,
+                    removed.service(),
+                    removed.instance(),
+                    removed.source(),
+                    detail(removed)));
         }
         if (event instanceof RegistryEvent.InstanceChanged changed) {
             String detail = difference(changed.before(), changed.now());
@@ -127,18 +134,27 @@ final class AuditEntries {
         }
         if (event instanceof RegistryEvent.Refused refused) {
             return List.of(of(
-                    atMillis,
-                    AuditEntry.Kind.REFUSED,
-                    refused.service(),
-                    "",
-                    0,
-                    "",
-                    refused.origin(),
-                    refused.reason(),
-                    refused.action(),
-                    0));
+                            atMillis,
+                            AuditEntry.Kind.REFUSED,
+                            refused.service(),
+                            "",
+                            0,
+                            "",
+                            refused.origin(),
+                            refused.reason(),
+                            refused.action(),
+                            0)
+                    .about(refused.resource()));
         }
         return List.of();
+    }
+
+    private static String detail(RegistryEvent.InstanceRemoved removed) {
+        String removal = removed.removal();
+        if (removal == null) {
+            return AuditEntry.RECORD_ONLY;
+        }
+        return removal.equals(removed.source().cause()) ? "" : AuditEntry.SUCCESSOR + removal;
     }
 
     /** Returns one entry per host, so that a search for any of them finds the drain. */
@@ -204,7 +220,8 @@ final class AuditEntries {
                 user(origin),
                 source.cause(),
                 detail,
-                0);
+                0,
+                "");
     }
 
     private static AuditEntry of(
@@ -236,7 +253,8 @@ final class AuditEntries {
                 user(origin),
                 cause,
                 detail,
-                count);
+                count,
+                "");
     }
 
     private static String via(@Nullable Origin origin) {

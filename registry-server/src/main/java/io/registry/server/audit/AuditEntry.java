@@ -14,6 +14,7 @@ import java.util.Locale;
  * @param address the caller's IP
  * @param user the authenticated user or, for a rejection, the claimed name
  * @param count the number of occurrences that an aggregated entry represents
+ * @param resource what a denied call lacked a permission for, spelled as in one
  */
 public record AuditEntry(
         long number,
@@ -33,7 +34,24 @@ public record AuditEntry(
         String user,
         String cause,
         String detail,
-        long count) {
+        long count,
+        String resource) {
+
+    /** The detail of a record that came or went while its instance did not. */
+    static final String RECORD_ONLY = "record only";
+
+    /** Begins the detail of a record that outlasted its successor, whose cause follows. */
+    static final String SUCCESSOR = "successor: ";
+
+    /** Returns whether only a client's record came or went, and not its instance. */
+    public boolean isOfRecordOnly() {
+        return (kind == Kind.CAME || kind == Kind.GONE) && detail.equals(RECORD_ONLY);
+    }
+
+    /** Returns why the instance of a {@link Kind#GONE} is gone, which {@link #cause} says only of its last record. */
+    public String removal() {
+        return detail.startsWith(SUCCESSOR) ? detail.substring(SUCCESSOR.length()) : cause;
+    }
 
     /** Returns whether this is about a drain of several or all ports of a host. */
     public boolean spansPorts() {
@@ -42,6 +60,14 @@ public record AuditEntry(
 
     /** Returns an aggregated entry for repetitions of this one. */
     AuditEntry repeated(long whenMillis, long times) {
+        return with(whenMillis, times, resource);
+    }
+
+    AuditEntry about(String denied) {
+        return with(atMillis, count, denied);
+    }
+
+    private AuditEntry with(long whenMillis, long times, String denied) {
         return new AuditEntry(
                 0,
                 whenMillis,
@@ -60,7 +86,8 @@ public record AuditEntry(
                 user,
                 cause,
                 detail,
-                times);
+                times,
+                denied);
     }
 
     /** The entry type. Numbers are stored and names appear in the API, so neither may change. */

@@ -67,6 +67,7 @@ final class AuditEntryCodec {
                 .setCause(truncate(entry.cause(), TEXT_MAX))
                 .setDetail(truncate(entry.detail(), DETAIL_MAX))
                 .setCount(entry.count())
+                .setResource(truncate(entry.resource(), TEXT_MAX))
                 .build();
     }
 
@@ -126,6 +127,7 @@ final class AuditEntryCodec {
                 entry.getUser(),
                 entry.getCause(),
                 entry.getDetail(),
-                entry.getCount());
+                entry.getCount(),
+                entry.getResource());
     }
 }

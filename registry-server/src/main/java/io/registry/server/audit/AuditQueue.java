@@ -91,10 +91,12 @@ final class AuditQueue {
     /** Strips metadata that the entry does not need. */
     private static RegistryEvent bare(RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceAdded added) {
-            return new RegistryEvent.InstanceAdded(added.service(), bare(added.instance()), added.source());
+            return new RegistryEvent.InstanceAdded(
+                    added.service(), bare(added.instance()), added.source(), added.isNew());
         }
         if (event instanceof RegistryEvent.InstanceRemoved removed) {
-            return new RegistryEvent.InstanceRemoved(removed.service(), bare(removed.instance()), removed.source());
+            return new RegistryEvent.InstanceRemoved(
+                    removed.service(), bare(removed.instance()), removed.source(), removed.removal());
         }
         if (event instanceof RegistryEvent.InstanceChanged changed
                 && changed.before().metadata().equals(changed.now().metadata())) {
@@ -129,7 +131,9 @@ final class AuditQueue {
             return (long) done.action().length() + done.detail().length();
         }
         if (event instanceof RegistryEvent.Refused refused) {
-            return (long) refused.action().length() + refused.reason().length();
+            return (long) refused.action().length()
+                    + refused.reason().length()
+                    + refused.resource().length();
         }
         return 0;
     }

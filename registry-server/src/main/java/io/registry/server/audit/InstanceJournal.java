@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,8 +46,8 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
 
     @Override
     public void accept(RegistryEvent event) {
-        if (event instanceof RegistryEvent.InstanceAdded
-                || event instanceof RegistryEvent.InstanceRemoved
+        if ((event instanceof RegistryEvent.InstanceAdded added && added.isNew())
+                || (event instanceof RegistryEvent.InstanceRemoved removed && removed.removal() != null)
                 || isOfHealth(event)) {
             if (lines.size() < LINES_MAX) {
                 lines.add(event);
@@ -110,12 +111,22 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
     private static void write(List<RegistryEvent> lines, int more) {
         for (RegistryEvent event : lines) {
             if (event instanceof RegistryEvent.InstanceAdded added) {
-                write("came", added.service(), added.instance(), added.source());
+                write(
+                        "came",
+                        added.service(),
+                        added.instance(),
+                        added.source(),
+                        added.source().cause());
             } else if (event instanceof RegistryEvent.InstanceRemoved removed) {
-                write("gone", removed.service(), removed.instance(), removed.source());
+                write("gone", removed.service(), removed.instance(), removed.source(), removed.removal());
             } else if (event instanceof RegistryEvent.InstanceChanged changed) {
                 String health = changed.now().healthy() ? "healthy again" : "unhealthy";
-                write(health, changed.service(), changed.now(), changed.source());
+                write(
+                        health,
+                        changed.service(),
+                        changed.now(),
+                        changed.source(),
+                        changed.source().cause());
             }
         }
         if (more > 0) {
@@ -124,7 +135,8 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
         }
     }
 
-    private static void write(String what, ServiceKey service, Instance instance, Source source) {
+    private static void write(
+            String what, ServiceKey service, Instance instance, Source source, @Nullable String cause) {
         LOG.info(
                 "instance {}: service={} instance={}:{} cluster={} client={} cause={}",
                 what,
@@ -133,6 +145,6 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                 instance.port(),
                 instance.cluster(),
                 source.client().value(),
-                source.cause());
+                cause);
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aggregates rejected calls, so that a flood cannot displace other audit entries. The first rejection with a given
- * origin, action and reason is recorded immediately; repetitions produce one entry per minute.
+ * origin, action, reason and resource is recorded immediately; repetitions produce one entry per minute.
  *
  * <p><b>Threading</b>: confined to the audit log's writer thread.
  */
@@ -21,7 +21,10 @@ final class RejectionCounter {
     /** Further distinct rejections in a minute share one counter. This keeps a week of any flood below 200 MB. */
     private static final int KINDS_MAX = 64;
 
-    private record Key(Origin origin, String action, String reason) {}
+    /** Beyond so many, resources are left out, so that one client's many entries leave room for other callers. */
+    private static final int WITH_RESOURCE_MAX = KINDS_MAX / 2;
+
+    private record Key(Origin origin, String action, String reason, String resource) {}
 
     private static final class Count {
         final AuditEntry first;
@@ -42,7 +45,10 @@ final class RejectionCounter {
         if (counts.isEmpty() && others == 0) {
             sinceMillis = entry.atMillis();
         }
-        Key key = new Key(refused.origin().proven(), refused.action(), refused.reason());
+        Key key = new Key(refused.origin().proven(), refused.action(), refused.reason(), refused.resource());
+        if (counts.size() >= WITH_RESOURCE_MAX && !counts.containsKey(key)) {
+            key = new Key(key.origin(), key.action(), key.reason(), "");
+        }
         Count count = counts.get(key);
         if (count != null) {
             count.more++;
@@ -52,7 +58,7 @@ final class RejectionCounter {
             others++;
             return null;
         }
-        counts.put(key, new Count(entry));
+        counts.put(key, new Count(entry.about(key.resource())));
         return entry;
     }
 

@@ -35,6 +35,10 @@ public final class AccessPolicy {
     private static final String UNCONFIRMED = NOT_ALLOWED
             + " An API token has ROLE_ADMIN from a group only while the last login of its user lasts (expected: a new login)";
 
+    /** The server is starting or busy, or a login source is down. No login or permission mends that, so it is not reported. */
+    private static final Authenticator.Identity UNCHECKED =
+            Authenticator.Identity.unknown("the credentials cannot be checked now");
+
     private static final int CACHED_MAX = 16_384;
 
     private final PersistentStore store;
@@ -159,18 +163,25 @@ public final class AccessPolicy {
         }
         String why = Objects.requireNonNullElse(problem, standing(principal).unconfirmed() ? UNCONFIRMED : NOT_ALLOWED);
         if (login == AccessConfig.Login.REPORT) {
-            report.add(principal, attempt.credentials().address(), rule, resource, why);
+            if (!identity.equals(UNCHECKED)) {
+                report.add(principal, attempt.credentials().address(), rule, resource, why);
+            }
             return new Decision(principal, null);
         }
-        return deny(attempt, principal, why);
+        return deny(attempt, principal, why, rule.verb() == null ? "" : resource.toString());
     }
 
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
     public Decision deny(Attempt attempt, Principal principal, String why) {
+        return deny(attempt, principal, why, "");
+    }
+
+    private Decision deny(Attempt attempt, Principal principal, String why, String resource) {
         refused.increment();
         String claimed = attempt.credentials().user();
         String user = principal.isKnown() ? principal.label() : claimed == null ? null : ApiTokens.masked(claimed);
-        audit.accept(new RegistryEvent.Refused(attempt.origin().as(user), attempt.action(), attempt.service(), why));
+        audit.accept(new RegistryEvent.Refused(
+                attempt.origin().as(user), attempt.action(), attempt.service(), why, resource));
         return new Decision(principal, why);
     }
 
@@ -220,7 +231,9 @@ public final class AccessPolicy {
         } catch (RegistryException e) {
             if (login != AccessConfig.Login.REQUIRED) {
                 // These modes also admit a call whose credentials cannot be checked right now.
-                return Authenticator.Identity.unknown(String.valueOf(e.getMessage()));
+                return e.code() == ErrorCode.OVER_LIMIT
+                        ? Authenticator.Identity.unknown(String.valueOf(e.getMessage()))
+                        : UNCHECKED;
             }
             denyIfLimited(attempt, e.code());
             throw e;

@@ -325,7 +325,7 @@ final class ReplicatedState {
 
     void addProblems(ProblemWatch problems, String address) {
         LocalState local = core.local();
-        problems.add(new SubscriberProblems(core.pushes(), core.clients(), local.clock()));
+        problems.add(new SubscriberProblems(core.pushes(), core.clients(), core.distro(), local.clock()));
         problems.add(new ListProblems(core.pushes(), core.clients()));
         problems.add(new NodeProblems(address, local.readiness(), local.switches()));
         problems.add(new StorageProblems(address, local.readiness()));

@@ -241,8 +241,8 @@ final class BrowseRoutes {
         String target = client == null ? params.get(IP.required()) : client;
         List<InstanceRows.Row> rows =
                 client == null ? instances.at(target, params.get(PORT)) : instances.publishedBy(client);
-        Consumers.Merged subscriptions =
-                consumers.find(new Consumers.Query(null, null, target, null, null, false, false, ListQuery.FIRST));
+        Consumers.Merged subscriptions = consumers.find(new Consumers.Query(
+                null, null, target, null, null, false, false, ListQuery.FIRST, policy.readable(call.caller())));
         Page<Consumers.Row> first = subscriptions.found().consumers();
         if (!policy.mayInspect(call.caller(), Resource.EVERYTHING)) {
             Predicate<ServiceKey> visible = visibleTo(call.caller());
@@ -297,7 +297,8 @@ final class BrowseRoutes {
                 area,
                 held != null || area != null,
                 params.get(BEHIND),
-                params.get(Consumers.LISTING)));
+                params.get(Consumers.LISTING),
+                policy.readable(call.caller())));
         return RecordJson.success(decides ? merged.withVerdict() : merged.found(), merged.unreachable());
     }
 

@@ -1,6 +1,7 @@
 package io.registry.server.console;
 
 import io.registry.api.model.Instance;
+import io.registry.server.auth.Grant;
 import io.registry.server.core.Core;
 import io.registry.server.core.client.ConnectionDetails;
 import io.registry.server.core.client.EurekaMark;
@@ -16,6 +17,7 @@ import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.core.service.Viewer;
+import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.SearchTerms;
 import java.util.Collection;
@@ -59,6 +61,7 @@ final class Consumers {
      * @param instance the address to look for in each acknowledged list
      * @param area instead of {@code instance}. A member that does not know it omits no subscription
      * @param holdersOnly whether to omit subscriptions whose list certainly lacks it
+     * @param readable what the caller may read; null from an older member
      */
     record Query(
             @Nullable String namespace,
@@ -68,10 +71,12 @@ final class Consumers {
             @Nullable Area area,
             boolean holdersOnly,
             boolean behindOnly,
-            ListQuery listing) {
+            ListQuery listing,
+            @Nullable List<Grant> readable) {
 
         Query head() {
-            return new Query(namespace, service, consumer, instance, area, holdersOnly, behindOnly, listing.head());
+            return new Query(
+                    namespace, service, consumer, instance, area, holdersOnly, behindOnly, listing.head(), readable);
         }
     }
 
@@ -80,6 +85,7 @@ final class Consumers {
      *
      * @param ip the socket's address, or behind a trusted proxy the declared one
      * @param clientIp the address that the client declares, if any: untrusted text, for display and search only
+     * @param inferredApplication the name of what it registers, if it declares none
      * @param zone the consumer's, if the service has a traffic rule; {@code *} if it asks for all, empty if it has none
      */
     record Row(
@@ -97,7 +103,12 @@ final class Consumers {
             long acknowledgedRevision,
             @Nullable Long behindSeconds,
             @Nullable Boolean holds,
-            @Nullable String zone) {
+            @Nullable String zone,
+            @Nullable String inferredApplication) {
+
+        String shownName() {
+            return Applications.shown(application, inferredApplication);
+        }
 
         Selection selection() {
             return Selection.of(clusters, protocol.equals("grpc") ? Viewer.overGrpc(zone, ip) : Viewer.of(zone, ip));
@@ -144,7 +155,7 @@ final class Consumers {
         }
     }
 
-    private record Applications(List<String> names) {}
+    private record Names(List<String> names) {}
 
     record Identity(String ip, String clientIp, String application, String agent, String protocol) {}
 
@@ -162,7 +173,7 @@ final class Consumers {
             "state",
             BY_LAG.reversed(),
             "application",
-            Comparator.comparing(Row::application),
+            Comparator.comparing(Row::shownName),
             "address",
             Comparator.comparing(Row::ip),
             "member",
@@ -176,7 +187,7 @@ final class Consumers {
     private final Reconnects reconnects;
     private final LongSupplier nanos;
     private final Function<Query, ClusterCalls.Results<Part>> parts;
-    private final Function<SearchTerms, ClusterCalls.Results<Applications>> applications;
+    private final Function<SearchTerms, ClusterCalls.Results<Names>> applications;
 
     Consumers(Core core, HttpSubscriptions http, ClusterCalls cluster, Reconnects reconnects, LongSupplier nanos) {
         this.core = core;
@@ -185,7 +196,7 @@ final class Consumers {
         this.reconnects = reconnects;
         this.nanos = nanos;
         parts = cluster.define("consumers", Query.class, Part.class, query -> new Scan(query).run());
-        applications = cluster.define("applications", SearchTerms.class, Applications.class, this::localApplications);
+        applications = cluster.define("applications", SearchTerms.class, Names.class, this::localApplications);
     }
 
     Merged find(Query query) {
@@ -211,16 +222,19 @@ final class Consumers {
 
     /** Returns the first matching application names, and adds the members that did not answer to {@code unreachable}. */
     List<String> applications(SearchTerms search, List<String> unreachable) {
-        ClusterCalls.Results<Applications> results = applications.apply(search);
+        ClusterCalls.Results<Names> results = applications.apply(search);
         unreachable.addAll(results.unreachable());
         return first(results.byMember().values().stream().flatMap(each -> each.names().stream()));
     }
 
-    private Applications localApplications(SearchTerms search) {
+    private Names localApplications(SearchTerms search) {
         Stream<String> names = Stream.concat(
                 core.clients().connections().values().stream().map(ConnectionDetails::appName),
                 http.all().stream().map(each -> each.endpoint().app()));
-        return new Applications(first(names.map(Consumers::truncate).filter(search::match)));
+        return new Names(first(names.map(ApplicationNames::declared)
+                .filter(Objects::nonNull)
+                .map(Consumers::truncate)
+                .filter(search::match)));
     }
 
     private static List<String> first(Stream<String> names) {
@@ -245,6 +259,10 @@ final class Consumers {
                 : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
     }
 
+    static String describe(String name, String ip) {
+        return name.isEmpty() ? ip : name + " at " + ip;
+    }
+
     static String truncate(String name) {
         return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
     }
@@ -253,6 +271,7 @@ final class Consumers {
     private final class Scan {
         private final Query query;
         private final String member = cluster.self();
+        private final Applications names;
         private final int depth;
         private final Comparator<Row> order;
         private final Queue<Row> first;
@@ -267,6 +286,7 @@ final class Consumers {
 
         Scan(Query query) {
             this.query = query;
+            names = new Applications(core, query.readable());
             depth = query.listing().depth();
             order = query.listing().order(COLUMNS, BEHIND_FIRST);
             first = new PriorityQueue<>(order.reversed());
@@ -299,7 +319,7 @@ final class Consumers {
             Boolean holds = sought == null ? null : holds(state, current && isMirror(who));
             String doubt = query.holdersOnly() && current ? doubt(state, who, holds) : null;
             if (doubt != null) {
-                String name = who.application().isEmpty() ? who.ip() : who.application() + " at " + who.ip();
+                String name = describe(Applications.shown(who.application(), inferred(state, who)), who.ip());
                 unconfirmed.merge(doubt, new Unconfirmed(doubt, 1, List.of(name)), Unconfirmed::plus);
             }
             if ((query.behindOnly() && current) || (query.holdersOnly() && Boolean.FALSE.equals(holds))) {
@@ -323,7 +343,8 @@ final class Consumers {
                     state.acknowledged().revision(),
                     current ? null : TimeUnit.NANOSECONDS.toSeconds(lag),
                     holds,
-                    zone(state));
+                    zone(state),
+                    inferred(state, who));
             if (first.size() < depth) {
                 first.add(row);
             } else if (order.compare(row, first.element()) < 0) {
@@ -344,15 +365,26 @@ final class Consumers {
 
         private boolean selects(SubscriptionState state, Identity who) {
             String wanted = query.consumer();
+            SearchTerms search = query.listing().search();
             return (query.namespace() == null
                             || query.namespace().equals(state.service().namespace()))
                     && (wanted == null
                             || wanted.equals(who.ip())
                             || wanted.equals(who.application())
-                            || wanted.equals(state.client().value()))
-                    && query.listing()
-                            .search()
-                            .match(state.service().name(), who.application(), who.ip(), who.clientIp(), who.agent());
+                            || wanted.equals(state.client().value())
+                            || wanted.equals(inferred(state, who)))
+                    && (search.terms().isEmpty()
+                            || search.match(
+                                    state.service().name(),
+                                    who.application(),
+                                    Objects.requireNonNullElse(inferred(state, who), ""),
+                                    who.ip(),
+                                    who.clientIp(),
+                                    who.agent()));
+        }
+
+        private @Nullable String inferred(SubscriptionState state, Identity who) {
+            return names.inferred(state.service().namespace(), state.client(), who);
         }
 
         private static boolean isMirror(Identity who) {

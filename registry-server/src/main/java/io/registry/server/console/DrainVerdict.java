@@ -23,8 +23,8 @@ record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
         if (holders.totalCount() > excused) {
             String example = holders.pageItems().stream()
                     .findFirst()
-                    .map(row ->
-                            ", such as " + row.ip() + " for " + row.service().serviceName())
+                    .map(row -> ", such as " + Consumers.describe(row.shownName(), row.ip()) + " for "
+                            + row.service().serviceName())
                     .orElse("");
             return new DrainVerdict(false, "subscribers that have it: " + holders.totalCount() + example);
         }

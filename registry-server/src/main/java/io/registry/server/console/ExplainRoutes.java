@@ -130,7 +130,15 @@ final class ExplainRoutes {
         List<String> unreachable = List.of();
         if (consumer != null) {
             Consumers.Merged found = consumers.find(new Consumers.Query(
-                    null, ServiceName.of(service), consumer, address, null, false, false, ListQuery.FIRST));
+                    null,
+                    ServiceName.of(service),
+                    consumer,
+                    address,
+                    null,
+                    false,
+                    false,
+                    ListQuery.FIRST,
+                    policy.readable(call.caller())));
             // Of several subscriptions, explain one that is behind, or else one that has the instance.
             subscription = found.found().consumers().pageItems().stream()
                     .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)

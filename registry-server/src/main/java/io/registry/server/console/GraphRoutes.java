@@ -8,6 +8,7 @@ import io.registry.server.core.Core;
 import io.registry.server.core.outage.Outages;
 import io.registry.server.core.push.SubscriptionState;
 import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -18,7 +19,6 @@ import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -203,7 +203,8 @@ final class GraphRoutes {
             return 2;
         }
         // Dubbo also subscribes to spellings of an interface that nobody provides.
-        if (row.instances() == 0 && Providers.isDubboInterface(row.service().key())) {
+        if (row.instances() == 0
+                && ApplicationNames.isDubboInterface(row.service().key())) {
             return 3;
         }
         if (row.serving() == 0) {
@@ -213,13 +214,14 @@ final class GraphRoutes {
     }
 
     private Part local(ServiceKey service) {
-        Providers providers = new Providers(service.namespace(), services, core.clientCatalog());
+        Applications applications = new Applications(core, null);
         Map<ClientId, Client> clients = new HashMap<>();
         Map<End, Edge> callers = new HashMap<>();
         Map<End, Edge> callees = new HashMap<>();
         AtomicInteger own = new AtomicInteger();
         SubscriptionState.forEach(core.pushes(), null, state -> {
-            Client client = clients.computeIfAbsent(state.client(), any -> client(state, providers));
+            Client client =
+                    clients.computeIfAbsent(state.client(), any -> client(state, service.namespace(), applications));
             if (client == null) {
                 return;
             }
@@ -237,30 +239,23 @@ final class GraphRoutes {
     }
 
     /** Returns null if the subscriber has just left. */
-    private @Nullable Client client(SubscriptionState state, Providers providers) {
+    private @Nullable Client client(SubscriptionState state, String namespace, Applications applications) {
         Consumers.Identity who = consumers.identify(state);
         if (who == null) {
             return null;
         }
-        String declared = who.application().isBlank() || who.application().equals("unknown") ? null : who.application();
-        Providers.Provider certain = providers.registeredBy(state.client().value(), declared);
-        // Behind a proxy, only the declared address can be that of an instance.
-        Providers.Provider provider = certain != null
-                ? certain
-                : providers.guess(who.clientIp().isEmpty() ? who.ip() : who.clientIp(), declared);
-        // This is a consumer that only shares the host of its Dubbo provider.
-        if (provider == null || (certain == null && provider.isDubbo() && subscribesToOwn(state.client(), provider))) {
+        String declared = ApplicationNames.declared(who.application());
+        Applications.Match match =
+                applications.match(namespace, state.client(), who).orElse(null);
+        if (match == null) {
             return new Client(new End(null, declared, null), Set.of(), false);
         }
+        Providers.Provider provider = match.provider();
         String registered = provider.application();
         End end = new End(
                 ServiceName.of(provider.main().service()),
                 declared,
                 registered == null ? null : Consumers.truncate(registered));
-        return new Client(end, provider.services(), certain == null);
-    }
-
-    private boolean subscribesToOwn(ClientId client, Providers.Provider provider) {
-        return !Collections.disjoint(core.pushes().subscriptions(client).keySet(), provider.services());
+        return new Client(end, provider.services(), match.guessed());
     }
 }

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -16,6 +17,9 @@ import java.util.TreeMap;
 final class HistoryMerge {
     /** Covers replication and the largest clock difference that is not reported as a problem. */
     private static final long SAME_MILLIS = 5_000;
+
+    /** An old connection's record keeps its instance listed for up to an owner lease, and not equally long on all members. */
+    private static final long SAME_REMOVAL_MILLIS = 70_000;
 
     /** These happen on one member, so equal entries are separate events. */
     private static final Set<String> LOCAL_KINDS = Set.of("operated", "refused", "started", "stopped", "dropped");
@@ -72,6 +76,7 @@ final class HistoryMerge {
                 other.events().stream()
                         .filter(each -> isCopy(event, each))
                         .findFirst()
+                        .or(() -> sameRemoval(event, other.events()))
                         .ifPresent(copy -> {
                             other.events().remove(copy);
                             copies.put(other.member(), copy);
@@ -87,13 +92,29 @@ final class HistoryMerge {
         return new Row(best, List.copyOf(copies.keySet()));
     }
 
+    /** Returns the removal that is the last thing that another member knows of a removed instance. */
+    private static Optional<Event> sameRemoval(Event event, Deque<Event> others) {
+        if (!event.kind().equals("gone")) {
+            return Optional.empty();
+        }
+        return others.stream()
+                .filter(each -> (each.kind().equals("came") || each.kind().equals("gone")) && isSamePlace(event, each))
+                .findFirst()
+                .filter(each ->
+                        each.kind().equals("gone") && event.atMillis() - each.atMillis() <= SAME_REMOVAL_MILLIS);
+    }
+
+    private static boolean isSamePlace(Event a, Event b) {
+        return Objects.equals(a.service(), b.service())
+                && Objects.equals(a.ip(), b.ip())
+                && Objects.equals(a.port(), b.port())
+                && Objects.equals(a.clusterName(), b.clusterName());
+    }
+
     private static boolean isCopy(Event a, Event b) {
         return Math.abs(a.atMillis() - b.atMillis()) <= SAME_MILLIS
                 && a.kind().equals(b.kind())
-                && Objects.equals(a.service(), b.service())
-                && Objects.equals(a.ip(), b.ip())
-                && Objects.equals(a.port(), b.port())
-                && Objects.equals(a.clusterName(), b.clusterName())
+                && isSamePlace(a, b)
                 && Objects.equals(a.clientId(), b.clientId())
                 && Objects.equals(a.cause(), b.cause())
                 && Objects.equals(a.detail(), b.detail());

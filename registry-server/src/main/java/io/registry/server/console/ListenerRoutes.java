@@ -1,5 +1,7 @@
 package io.registry.server.console;
 
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Grant;
 import io.registry.server.auth.Resource;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.Core;
@@ -45,10 +47,11 @@ final class ListenerRoutes {
     private static final int LABEL_CHARS_MAX = 1_024;
 
     /**
-     * A listener. An older member sends none of the last three components.
+     * A listener. An older member sends none of the last four components.
      *
      * @param clientIp the address that the client declares, which the rules of gray releases compare; like labels, only on request
      * @param grayName the release whose text is due to it; left out for the plain text
+     * @param inferredApplication the only application that registers from its address, if it declares no name
      */
     private record Row(
             String ip,
@@ -59,7 +62,12 @@ final class ListenerRoutes {
             boolean current,
             @Nullable String clientIp,
             @Nullable String grayName,
-            @Nullable Map<String, String> labels) {
+            @Nullable Map<String, String> labels,
+            @Nullable String inferredApplication) {
+
+        String shownName() {
+            return Applications.shown(application, inferredApplication);
+        }
 
         Row with(GrayClient claims) {
             return new Row(
@@ -71,7 +79,8 @@ final class ListenerRoutes {
                     current,
                     UntrustedText.sanitize(claims.address()),
                     grayName,
-                    shownLabels(claims));
+                    shownLabels(claims),
+                    inferredApplication);
         }
     }
 
@@ -85,7 +94,8 @@ final class ListenerRoutes {
             @Nullable String grayName,
             GrayRule.@Nullable Kind kind,
             @Nullable String expression,
-            @Nullable Boolean claims) {}
+            @Nullable Boolean claims,
+            @Nullable List<Grant> readable) {}
 
     /** The listeners to which one text is due, whatever release is asked for. {@code grayName} is empty for the plain text. */
     private record Share(String grayName, int total, int behind) {
@@ -132,14 +142,14 @@ final class ListenerRoutes {
             @Nullable List<Release> releases) {}
 
     private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
-            .thenComparing(Row::application)
+            .thenComparing(Row::shownName)
             .thenComparing(Row::ip)
             .thenComparing(Row::member);
     private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
             "state",
             Comparator.comparing(Row::current),
             "application",
-            Comparator.comparing(Row::application),
+            Comparator.comparing(Row::shownName),
             "address",
             Comparator.comparing(Row::ip),
             "member",
@@ -156,10 +166,12 @@ final class ListenerRoutes {
             .orElse(false);
 
     private final Core core;
+    private final AccessPolicy policy;
     private final Function<Query, ClusterCalls.Results<Part>> parts;
 
-    ListenerRoutes(Core core, ConfigListeners.Polls polls, ClusterCalls cluster) {
+    ListenerRoutes(Core core, ConfigListeners.Polls polls, ClusterCalls cluster, AccessPolicy policy) {
         this.core = core;
+        this.policy = policy;
         parts = cluster.define("listeners", Query.class, Part.class, query -> local(query, polls, cluster.self()));
     }
 
@@ -175,6 +187,7 @@ final class ListenerRoutes {
         int depth = query.listing().depth();
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
         ConfigTexts texts = texts(key, query);
+        Applications names = new Applications(core, query.readable());
         List<Map.Entry<Row, GrayClient>> found =
                 HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
                         .filter(each -> query.listing()
@@ -182,8 +195,10 @@ final class ListenerRoutes {
                                 .match(
                                         each.address(),
                                         each.application(),
+                                        Objects.requireNonNullElse(names.inferred(each), ""),
                                         each.claims().address()))
-                        .map(each -> Map.entry(row(each, texts, query.md5(), member), each.claims()))
+                        .map(each ->
+                                Map.entry(row(each, texts, query.md5(), member, names.inferred(each)), each.claims()))
                         .toList();
         List<Map.Entry<Row, GrayClient>> rows = found.stream()
                 .filter(each -> query.grayName() == null
@@ -213,7 +228,8 @@ final class ListenerRoutes {
     }
 
     /** {@code plainMd5} is that of the member that asks. */
-    private static Row row(ConfigListenerView listener, ConfigTexts texts, String plainMd5, String member) {
+    private static Row row(
+            ConfigListenerView listener, ConfigTexts texts, String plainMd5, String member, @Nullable String inferred) {
         ConfigTexts.Served served = texts.pick(listener.claims());
         GrayRule rule = served == null ? null : served.rule();
         return new Row(
@@ -229,7 +245,8 @@ final class ListenerRoutes {
                                         : served.entry().md5()),
                 null,
                 rule == null ? null : rule.name(),
-                null);
+                null,
+                inferred);
     }
 
     private static Map<String, String> shownLabels(GrayClient claims) {
@@ -276,7 +293,8 @@ final class ListenerRoutes {
                 params.get(GrayParams.NAME),
                 planned == null ? null : planned.kind(),
                 planned == null ? null : planned.expression(),
-                params.get(CLAIMS)));
+                params.get(CLAIMS),
+                policy.readable(call.caller())));
         Collection<Part> all = results.byMember().values();
         Page<Row> page = listing.merged(
                 all.stream().flatMap(part -> part.first().stream()).toList(),

@@ -53,7 +53,8 @@ final class MemberHistory {
             @Nullable String user,
             @Nullable String cause,
             @Nullable String detail,
-            @Nullable Long count) {}
+            @Nullable Long count,
+            @Nullable String resource) {}
 
     /**
      * Selects entries; null and port 0 select all.
@@ -174,7 +175,8 @@ final class MemberHistory {
         }
 
         private boolean selects(AuditEntry entry) {
-            return entry.atMillis() >= filter.fromMillis()
+            return !entry.isOfRecordOnly()
+                    && entry.atMillis() >= filter.fromMillis()
                     && entry.atMillis() < filter.toMillis()
                     && isInScope(entry)
                     && (filter.ip() == null || filter.ip().equals(entry.ip()))
@@ -200,7 +202,7 @@ final class MemberHistory {
         /** A call that names no service has its namespace in its detail, as a parameter or in the key of an entry. */
         private static boolean isIn(String namespace, AuditEntry entry) {
             if (entry.kind() != AuditEntry.Kind.OPERATED || !entry.service().isEmpty()) {
-                return namespace.equals(entry.namespace());
+                return namespace.equals(entry.namespace()) || entry.resource().startsWith(namespace + ":");
             }
             Matcher named = NAMESPACE_IN_DETAIL.matcher(entry.detail());
             return named.lookingAt() && namespace.equals(named.group(1));
@@ -220,13 +222,13 @@ final class MemberHistory {
 
         /** Searches only what the caller may see, so that a search cannot reveal the rest. */
         private void add(AuditEntry entry) {
-            String cause =
-                    entry.kind() == AuditEntry.Kind.GONE ? RecentChanges.removalCause(entry.cause()) : entry.cause();
+            boolean gone = entry.kind() == AuditEntry.Kind.GONE;
+            String cause = gone ? RecentChanges.removalCause(entry.removal()) : entry.cause();
             // Whoever may read an entry sees its writers in its versions too.
             boolean named = filter.audit() || changesEntry(entry);
             String address = named ? entry.address() : "";
             String user = named ? entry.user() : "";
-            String detail = named || entry.kind() != AuditEntry.Kind.OPERATED ? entry.detail() : "";
+            String detail = gone || (!named && entry.kind() == AuditEntry.Kind.OPERATED) ? "" : entry.detail();
             if ((filter.detail() == null || filter.detail().equals(detail))
                     && filter.search()
                             .match(
@@ -236,7 +238,8 @@ final class MemberHistory {
                                     cause,
                                     address,
                                     user,
-                                    detail)) {
+                                    detail,
+                                    entry.resource())) {
                 Event event = new Event(
                         entry.number(),
                         entry.atMillis(),
@@ -251,7 +254,8 @@ final class MemberHistory {
                         present(user),
                         present(cause),
                         present(detail),
-                        entry.count() == 0 ? null : entry.count());
+                        entry.count() == 0 ? null : entry.count(),
+                        present(entry.resource()));
                 if (filter.permits(event)) {
                     found.add(event);
                 }

@@ -3,10 +3,12 @@ package io.registry.server.console;
 import io.registry.api.model.InstanceKey;
 import io.registry.server.audit.AuditEntry;
 import io.registry.server.core.command.ClientCatalog;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -106,10 +108,11 @@ final class PastRegistrations implements Predicate<AuditEntry> {
         return complete;
     }
 
-    /** Returns the registrations; none if the log does not reach back to the time. */
+    /** Returns each instance once, with its newest connection; none if the log does not reach back to the time. */
     List<RewindRow> rows() {
-        return reachedMillis > atMillis
-                ? List.of()
-                : state.values().stream().flatMap(Optional::stream).toList();
+        Map<InstanceKey, RewindRow> rows = new HashMap<>();
+        BinaryOperator<RewindRow> newer = BinaryOperator.maxBy(Comparator.comparing(RewindRow::clientId));
+        state.forEach((key, row) -> row.ifPresent(present -> rows.merge(key.instance(), present, newer)));
+        return reachedMillis > atMillis ? List.of() : List.copyOf(rows.values());
     }
 }

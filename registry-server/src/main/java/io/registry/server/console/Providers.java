@@ -2,12 +2,15 @@ package io.registry.server.console;
 
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
+import io.registry.server.core.client.ConnectionIds;
+import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.command.ClientCatalog;
 import io.registry.server.core.command.ClientCatalog.Published;
-import io.registry.server.core.service.ServiceManager;
+import io.registry.server.diagnostics.ApplicationNames;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the instances behind a subscriber, in one namespace. Most clients call themselves {@code unknown}, so what they
+ * Finds the instances behind a client, among some services. Most clients call themselves {@code unknown}, so what they
  * register says more than their name.
  *
  * <p>A gRPC client usually registers and subscribes over one connection, which is certain. An HTTP client has no
@@ -36,7 +39,7 @@ final class Providers {
 
         private static Provider of(List<Published> instances) {
             return new Provider(
-                    Collections.min(instances, NAMING),
+                    ApplicationNames.main(instances),
                     instances.stream().map(Published::service).collect(Collectors.toSet()));
         }
 
@@ -47,15 +50,11 @@ final class Providers {
         /** Returns the name of the application, where the service is only one of its interfaces. */
         @Nullable
         String application() {
-            return Providers.application(main);
+            return ApplicationNames.ofInterface(main);
         }
     }
 
     private record Named(String ip, String application) {}
-
-    private static final Comparator<Published> NAMING = Comparator.comparing(
-                    (Published each) -> isDubboInterface(each.service()))
-            .thenComparing(Published::service);
 
     private final Map<String, List<Published>> byProcess = new HashMap<>();
     private final Map<String, List<Published>> byConnection = new HashMap<>();
@@ -65,9 +64,9 @@ final class Providers {
 
     private final Map<Named, String> processByName = new HashMap<>();
 
-    /** Scans the instances of the namespace. */
-    Providers(String namespace, ServiceManager services, ClientCatalog clients) {
-        for (ServiceKey key : services.services(namespace).keySet()) {
+    /** Scans the instances of the services. */
+    Providers(Collection<ServiceKey> services, ClientCatalog clients) {
+        for (ServiceKey key : services) {
             clients.publishedIn(key).forEach(this::add);
         }
     }
@@ -85,15 +84,20 @@ final class Providers {
             String ip = published.instance().ip();
             processesByIp.computeIfAbsent(ip, any -> new HashSet<>()).add(process);
             String name = Objects.requireNonNullElse(
-                    application(published), published.service().name());
+                    ApplicationNames.ofInterface(published), published.service().name());
             processByName.put(new Named(ip, name), process);
         }
     }
 
-    /** Dubbo registers its interfaces and its application over separate connections, but at one address. */
+    /**
+     * Dubbo registers its interfaces and its application over separate connections, but at one address. A mirror is one
+     * client for many processes.
+     */
     private static String process(Published published) {
         Instance instance = published.instance();
-        return isDubbo(instance) && instance.port() != 0 ? instance.address() : published.client();
+        return (isDubbo(instance) && instance.port() != 0) || MirrorIds.isCopy(instance)
+                ? instance.address()
+                : published.client();
     }
 
     /** Returns what a connection has registered, under the service that has the application's name if there is one. */
@@ -128,22 +132,29 @@ final class Providers {
                 : null;
     }
 
-    private List<Published> instancesOf(String process) {
-        return Objects.requireNonNull(byProcess.get(process));
+    /** Returns the main instance of each process, under every address that it has registered or connects from. */
+    Map<String, Set<Published>> byHost() {
+        Map<String, Set<Published>> found = new HashMap<>();
+        for (List<Published> instances : byProcess.values()) {
+            Published main = ApplicationNames.main(instances);
+            for (Published each : instances) {
+                found.computeIfAbsent(EurekaMark.ipOf(each.instance()), any -> new HashSet<>())
+                        .add(main);
+                if (ClientCatalog.isConnection(each.client())) {
+                    found.computeIfAbsent(ConnectionIds.address(new ClientId(each.client())), any -> new HashSet<>())
+                            .add(main);
+                }
+            }
+        }
+        return found;
     }
 
-    private static @Nullable String application(Published published) {
-        return isDubboInterface(published.service())
-                ? published.instance().metadata().get("application")
-                : null;
+    private List<Published> instancesOf(String process) {
+        return Objects.requireNonNull(byProcess.get(process));
     }
 
     private static boolean isDubbo(Instance instance) {
         return instance.metadata().containsKey("dubbo")
                 || instance.metadata().containsKey("dubbo.metadata.storage-type");
-    }
-
-    static boolean isDubboInterface(ServiceKey service) {
-        return service.name().startsWith("providers:") || service.name().startsWith("consumers:");
     }
 }

@@ -137,7 +137,7 @@ final class SummaryRoutes {
         return new Figures(
                 core.local().readiness().status(),
                 services.serviceCount(),
-                services.instanceCount(),
+                services.distinctInstanceCount(),
                 core.clients().connections().size(),
                 core.pushes().slots(),
                 links,

@@ -23,7 +23,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
     /** Bounds memory use. Further addresses appear only in the log and the audit log. */
     private static final int CALLERS_MAX = 100;
 
-    private record Last(long count, long sinceMillis, long atMillis, String action, String reason) {}
+    private record Last(long count, long sinceMillis, long atMillis, RegistryEvent.Refused call) {}
 
     private final DistroClock clock;
     private final Map<String, Last> callers = new ConcurrentHashMap<>();
@@ -50,8 +50,7 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                         before == null ? 1 : before.count() + 1,
                         before == null ? clock.wallMillis() : before.sinceMillis(),
                         clock.monotonicMillis(),
-                        refused.action(),
-                        refused.reason()));
+                        refused));
     }
 
     @Override
@@ -61,9 +60,10 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
         callers.forEach((caller, last) -> {
             Map<String, ?> values = Map.of(
                     "count", last.count(),
-                    "action", UntrustedText.sanitize(last.action()),
-                    "cause", last.reason());
-            found.accept(Reason.DENIED.notice(caller, values).since(last.sinceMillis()));
+                    "action", UntrustedText.sanitize(last.call().action()),
+                    "cause", last.call().reason());
+            Problem problem = Reason.DENIED.notice(caller, values).since(last.sinceMillis());
+            found.accept(RestrictedValue.RESOURCE.addTo(problem, last.call().resource()));
         });
     }
 }

@@ -55,10 +55,10 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
 
     @Override
     public void accept(RegistryEvent event) {
-        if (event instanceof RegistryEvent.InstanceAdded) {
+        if (event instanceof RegistryEvent.InstanceAdded added && added.isNew()) {
             step(wallMillis.getAsLong()).came().incrementAndGet();
-        } else if (event instanceof RegistryEvent.InstanceRemoved removed) {
-            record(removed);
+        } else if (event instanceof RegistryEvent.InstanceRemoved removed && removed.removal() != null) {
+            record(removed, removed.removal());
         } else if (event instanceof RegistryEvent.Operated call && call.deregistration()) {
             attribute(call);
         }
@@ -75,19 +75,14 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
         return step;
     }
 
-    private void record(RegistryEvent.InstanceRemoved removed) {
+    private void record(RegistryEvent.InstanceRemoved removed, String cause) {
         long now = wallMillis.getAsLong();
         step(now).gone().incrementAndGet();
         Source source = removed.source();
         int slot = Math.floorMod(departed.get(), DEPARTURES_MAX);
         departures.set(
                 slot,
-                new Departure(
-                        now,
-                        removed.service(),
-                        removed.instance().key(),
-                        source.client(),
-                        removalCause(source.cause())));
+                new Departure(now, removed.service(), removed.instance().key(), source.client(), removalCause(cause)));
         departed.incrementAndGet();
         for (int i = 0; i < CALLS_MAX; i++) {
             Call call = calls.get(i);

@@ -1,15 +1,21 @@
 package io.registry.server.diagnostics;
 
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.command.ClientCatalog.Published;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import io.registry.server.core.push.LaggingSubscription;
 import io.registry.server.core.push.PushService;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +30,15 @@ public final class SubscriberProblems implements ProblemSource {
 
     private final PushService pushes;
     private final ClientManager clients;
+    private final DistroProtocol<ServiceKey, ClientData> distro;
     private final DistroClock clock;
 
-    public SubscriberProblems(PushService pushes, ClientManager clients, DistroClock clock) {
+    public SubscriberProblems(
+            PushService pushes,
+            ClientManager clients,
+            DistroProtocol<ServiceKey, ClientData> distro,
+            DistroClock clock) {
+        this.distro = distro;
         this.pushes = pushes;
         this.clients = clients;
         this.clock = clock;
@@ -43,18 +55,36 @@ public final class SubscriberProblems implements ProblemSource {
             Map<String, ?> values = Map.of(
                     "service", behind.get(0).service(),
                     "count", behind.size());
-            found.accept(Reason.SUBSCRIBER_BEHIND
+            Problem problem = Reason.SUBSCRIBER_BEHIND
                     .warning(name, values)
-                    .since(behind.get(0).sinceMillis()));
+                    .since(behind.get(0).sinceMillis());
+            found.accept(RestrictedValue.APPLICATION.addTo(problem, inferredName(client)));
         });
     }
 
-    /** Returns a client's application and address, or its id if it has disconnected. */
+    /** Empty if the client declares a name, or registers nothing. */
+    private String inferredName(ClientId client) {
+        ConnectionDetails details = clients.details(client);
+        DistroRecord<ClientData> record = distro.record(client);
+        ClientData data = record == null ? null : record.data();
+        if (details == null || data == null || ApplicationNames.declared(details.appName()) != null) {
+            return "";
+        }
+        List<Published> instances = new ArrayList<>();
+        data.publications()
+                .forEach((service, publication) -> instances.add(new Published(
+                        client.value(), service, publication.instances().get(0).instance())));
+        return instances.isEmpty() ? "" : ApplicationNames.inferred(ApplicationNames.main(instances));
+    }
+
+    /** Returns a client's declared name, if any, and address; or its id if it has disconnected. */
     static String describe(ClientManager clients, ClientId client) {
         ConnectionDetails details = clients.details(client);
-        return details == null
-                ? client.value()
-                : UntrustedText.sanitize(details.appName()) + " at "
-                        + details.address().apparent() + ":" + details.remotePort();
+        if (details == null) {
+            return client.value();
+        }
+        String name = ApplicationNames.declared(details.appName());
+        String address = details.address().apparent() + ":" + details.remotePort();
+        return name == null ? address : UntrustedText.sanitize(name) + " at " + address;
     }
 }

@@ -29,6 +29,7 @@ public final class CoreMeters {
         meters.gauge("registry.ready", () -> local.readiness().isReady() ? 1 : 0);
         meters.gauge("registry.services", services::serviceCount);
         meters.gauge("registry.instances", services::instanceCount);
+        meters.gauge("registry.instances.distinct", services::distinctInstanceCount);
         meters.gauge("registry.drains", () -> services.drains().all().size());
         meters.gauge("registry.persistent.bytes", local.store()::bytes);
         meters.gauge(

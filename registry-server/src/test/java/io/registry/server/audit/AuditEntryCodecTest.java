@@ -29,7 +29,8 @@ class AuditEntryCodecTest {
             "ops",
             "published",
             "weight: 1.0 to 2.0",
-            3);
+            3,
+            "");
 
     @Test
     void anEntryRoundTrips() {
@@ -123,7 +124,8 @@ class AuditEntryCodecTest {
                 endless,
                 endless,
                 endless,
-                Long.MAX_VALUE);
+                Long.MAX_VALUE,
+                endless);
 
         byte[] frame = frame(entry);
 

@@ -2,9 +2,13 @@ package io.registry.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.PersistentStore;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessPolicyTest {
 
@@ -23,5 +27,26 @@ class AccessPolicyTest {
         AccessPolicy.Decision decision = policy.decide(attempt, Rule.DISCOVER, Resource.EVERYTHING);
 
         assertThat(decision.refusal()).isEqualTo(AccessPolicy.NOT_ALLOWED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_READY, 0", "OVERLOADED, 0", "OVER_LIMIT, 1"})
+    void theReportListsOnlyWhatALoginWouldMend(ErrorCode failure, int lines) {
+        DenialReport report = new DenialReport(() -> 0);
+        AccessPolicy policy = new AccessPolicy(
+                new PersistentStore(),
+                credentials -> {
+                    throw new RegistryException(failure, "not checked");
+                },
+                new AccessConfig(AccessConfig.Login.REPORT, AccessConfig.Login.REPORT, AccessConfig.Login.OPEN),
+                report,
+                () -> 0,
+                denial -> {});
+        Attempt attempt = new Attempt(Credentials.of("a token", "127.0.0.1"), CoreFixture.CALLER, "test", null);
+
+        assertThat(policy.decide(attempt, Rule.DISCOVER, Resource.EVERYTHING).allowed())
+                .isTrue();
+
+        assertThat(report.lines()).hasSize(lines);
     }
 }

@@ -38,6 +38,13 @@ record Application(SdkConnection connection, Map<String, String> headers) implem
                         + "\",\"port\":8080,\"metadata\":{\"version\":\"2.4\"}}");
     }
 
+    void withdraw(String service, String ip) {
+        naming(
+                "InstanceRequest",
+                service,
+                "\"type\":\"deregisterInstance\",\"instance\":{\"ip\":\"" + ip + "\",\"port\":8080}");
+    }
+
     Application listen(String dataId, String md5) {
         return send(
                 "ConfigBatchListenRequest",

@@ -300,6 +300,83 @@ class ConsoleCallsTest implements NamingCallsContract {
     }
 
     @Test
+    void aConsumerWithoutANameIsNamedAfterWhatItRegistersForThoseWhoMaySeeThat() {
+        String consumers = "admin/ns/consumers?serviceName=wanted";
+        try (Application nameless = Application.connect(there, "unknown", "127.9.0.1");
+                Application named = Application.connect(there, "declared", "127.9.0.1");
+                Application job = Application.connect(there, "unknown", "127.9.0.1")) {
+            nameless.publish("wanting", "127.9.0.1").subscribe("wanted", "");
+            named.publish("other", "127.9.0.1").subscribe("wanted", "");
+            job.subscribe("wanted", "");
+
+            here.await(consumers + "&sort=application", "application", "unknown", "declared", "unknown");
+            assertThat(here.values(consumers, "inferredApplication")).containsExactly("wanting");
+            assertThat(here.values(consumers + "&consumer=wanting", "ip")).hasSize(1);
+            assertThat(here.values(consumers + "&search=wanting", "ip")).hasSize(1);
+            assertThat(here.values(
+                            "admin/ns/explain?serviceName=wanted&ip=a&port=1&consumer=wanting", "inferredApplication"))
+                    .containsExactly("wanting");
+            assertThat(here.get("admin/ns/service/subscribers?serviceName=wanted")
+                            .toString())
+                    .contains("unknown")
+                    .doesNotContain("wanting");
+
+            AdminApi limited = here.reader("wanter", "public:*:naming/wanted");
+            assertThat(limited.get(consumers).toString()).contains("declared").doesNotContain("wanting");
+            assertThat(limited.values(consumers + "&search=wanting", "ip")).isEmpty();
+        }
+    }
+
+    @Test
+    void aListenerIsNamedOnlyWhileOneApplicationRegistersFromItsAddress() {
+        String entry = "?groupName=DEFAULT_GROUP&dataId=shared.yaml";
+        String listeners = "admin/cs/config/listeners" + entry;
+        here.call("POST", "admin/cs/config" + entry + "&content=one");
+        try (Application listener = Application.connect(there, "unknown", "127.9.1.1");
+                Application naming = Application.connect(here, "unknown", "127.9.1.1");
+                Application neighbour = Application.connect(here, "unknown", "127.9.1.1")) {
+            listener.listen("shared.yaml", "");
+            naming.publish("alone", "127.9.1.1");
+
+            here.await(listeners, "inferredApplication", "alone");
+            assertThat(here.values(listeners, "application")).containsExactly("unknown");
+            assertThat(here.values(listeners + "&grayName=g&labels=AppName%3Dalone", "ip"))
+                    .isEmpty();
+            assertThat(here.reader("sharer", "public:*:config/*").get(listeners).toString())
+                    .contains("127.9.1.1")
+                    .doesNotContain("alone");
+
+            neighbour.publish("beside", "127.9.1.2");
+            here.await(listeners, "inferredApplication");
+        }
+    }
+
+    @Test
+    void aDenialNamesItsEntryToThoseWhoMayReadAllEntries() {
+        String problems = "admin/core/state/problems";
+        AdminApi naming = here.reader("namer", "*:*:naming/*");
+        try (Application sentinel =
+                Application.connect(new AdminApi(there.server(), naming.authorization()), "unknown", "127.9.2.1")) {
+            for (String dataId : List.of("flow-rules", "degrade-rules")) {
+                String query = "{\"group\":\"SENTINEL\",\"dataId\":\"" + dataId + "\"}";
+                assertThat(sentinel.connection()
+                                .request("ConfigQueryRequest", query, sentinel.headers())
+                                .resultCode())
+                        .isNotEqualTo(200);
+            }
+        }
+
+        String[] resources = {"public:SENTINEL:config/degrade-rules", "public:SENTINEL:config/flow-rules"};
+        there.await("admin/core/ops/flight?kind=refused&user=namer", "resource", resources);
+        here.await("admin/ns/history?audit=true&namespaceId=public&search=SENTINEL", "resource", resources);
+        Await.until(
+                "the problem",
+                AdminApi.WAIT,
+                () -> here.get(problems).toString().contains("It was about " + resources[0]));
+        assertThat(naming.get(problems).toString()).contains("127.9.2.1").doesNotContain("SENTINEL");
+    }
+
+    @Test
     void routesAreAuditedAsTheyDeclare() {
         here.register("audited", "127.8.0.1", "");
         here.register("audited", "127.8.0.2", "");

@@ -3,6 +3,7 @@ package io.registry.server.core.event;
 import io.registry.api.check.Names;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.naming.Drain;
 import java.util.List;
@@ -24,11 +25,34 @@ public sealed interface RegistryEvent {
     /** A service without instances was deleted or has expired. */
     record ServiceRemoved(ServiceKey service) implements RegistryEvent {}
 
-    /** A client published an instance at a new address. */
-    record InstanceAdded(ServiceKey service, Instance instance, Source source) implements RegistryEvent {}
+    /**
+     * A client published an instance at a new address.
+     *
+     * @param isNew false if another client publishes the address already, or the member loads it at its start
+     */
+    record InstanceAdded(ServiceKey service, Instance instance, Source source, boolean isNew) implements RegistryEvent {
 
-    /** A client no longer publishes an instance. Another client may publish the same address. */
-    record InstanceRemoved(ServiceKey service, Instance instance, Source source) implements RegistryEvent {}
+        public InstanceAdded(ServiceKey service, Instance instance, Source source) {
+            this(service, instance, source, true);
+        }
+    }
+
+    /**
+     * A client no longer publishes an instance.
+     *
+     * @param removal why the instance is gone, which may be the cause of its client's successor; null if another client
+     *     still publishes the address, or the member loads the change at its start
+     */
+    record InstanceRemoved(
+            ServiceKey service,
+            Instance instance,
+            Source source,
+            @Nullable String removal) implements RegistryEvent {
+
+        public InstanceRemoved(ServiceKey service, Instance instance, Source source) {
+            this(service, instance, source, source.cause());
+        }
+    }
 
     /** An instance changed, for example its weight, health or metadata. Address and cluster are the same. */
     record InstanceChanged(ServiceKey service, Instance before, Instance now, Source source) implements RegistryEvent {}
@@ -120,12 +144,21 @@ public sealed interface RegistryEvent {
      * @param action for example {@code POST /v1/ns/instance} or {@code InstanceRequest}
      * @param service null if the request named no valid service or was denied before it was parsed
      * @param reason contains no secrets
+     * @param resource what the request lacked a permission for, spelled as in one; empty if it needed none
      */
-    record Refused(Origin origin, String action, @Nullable ServiceKey service, String reason) implements RegistryEvent {
+    record Refused(Origin origin, String action, @Nullable ServiceKey service, String reason, String resource)
+            implements RegistryEvent {
+
+        private static final int RESOURCE_MAX = 500;
+
+        public Refused(Origin origin, String action, @Nullable ServiceKey service, String reason) {
+            this(origin, action, service, reason, "");
+        }
 
         /** Drops a service name that is too long to be valid: the name is untrusted, and the event stays in memory. */
         public Refused {
             service = possible(service);
+            resource = UntrustedText.sanitize(resource, RESOURCE_MAX);
         }
     }
 

@@ -19,6 +19,8 @@ final class ServiceEntry {
     /** When the last instance left, on the monotonic clock; meaningful while there is none. Written on the loop. */
     long emptySinceMillis;
 
+    final PublishedAddresses addresses = new PublishedAddresses();
+
     ServiceEntry(ServiceKey key, ServiceState state, long nowMillis) {
         this.key = key;
         this.state = state;

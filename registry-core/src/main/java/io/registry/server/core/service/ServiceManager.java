@@ -69,6 +69,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final Map<ServiceKey, ServiceEntry> byKey = new ConcurrentHashMap<>();
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
+    private final AtomicInteger distinctInstances = new AtomicInteger();
     private Consumer<ServiceKey> deletions = service -> {};
     private long revision;
     private volatile Drains drains = Drains.NONE;
@@ -99,7 +100,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.protection = protection;
         this.origins = origins;
         this.overrides = new OverridesInForce(events, clock);
-        this.instanceEvents = new InstanceEvents(events);
+        this.instanceEvents = new InstanceEvents(events, serving);
         this.warmUps = new WarmUps(timer, clock, serving, byKey::get, this::stepped);
         protection.onChange(this::hold);
     }
@@ -208,6 +209,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         return instances.get();
     }
 
+    /** As {@link #instanceCount}, but each address of a service counts once. This is the count for people. */
+    public int distinctInstanceCount() {
+        return distinctInstances.get();
+    }
+
     /** Returns true for an ephemeral service, false for a persistent one, and null if it does not exist. */
     public @Nullable Boolean ephemeral(ServiceKey key) {
         ServiceEntry entry = byKey.get(key);
@@ -297,7 +303,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ServiceState state = warmed(key, entry.state(), change, old, now);
         ClientId client = change.client();
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
-        boolean urgent = instanceEvents.publish(key, state, source(change), instances(old), instances(now));
+        int addresses = entry.addresses.size();
+        boolean urgent = instanceEvents.ofRecord(entry, change, source(change), instances(old), instances(now));
+        distinctInstances.addAndGet(entry.addresses.size() - addresses);
         boolean onPurpose = now == null ? onPurpose(change.cause()) : state.leftOnPurpose();
         if (!protection.concerns(key, change.cause())) {
             count(state.publications().get(client), now);
@@ -372,6 +380,9 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
                             TreePMap.empty(),
                             now == null ? onPurpose(change.cause()) : state.leftOnPurpose()));
             protection.forget(key);
+            int addresses = entry.addresses.size();
+            entry.addresses.recount(entry.state().publications().values());
+            distinctInstances.addAndGet(entry.addresses.size() - addresses);
         }
     }
 
@@ -478,12 +489,13 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             if (!Objects.equals(old == null ? null : old.instance(), now)) {
                 InstanceBytes bytes = now == null ? null : InstanceBytes.of(now, key);
                 Source source = logged(key, address, now == null ? "deregistered" : "registered", change.restored());
-                urgent |= instanceEvents.publish(key, state, source, listOf(old), listOf(bytes));
+                urgent |= instanceEvents.ofStored(entry, source, listOf(old), listOf(bytes));
                 persistent = bytes == null ? persistent.minus(address) : persistent.plus(address, bytes);
                 arrived.addAll(old == null && !change.restored() ? listOf(bytes) : List.of());
             }
         }
         instances.addAndGet(persistent.size() - before);
+        distinctInstances.addAndGet(persistent.size() - before);
         boolean onPurpose = persistent.size() < before || state.leftOnPurpose();
         boolean kind = ServiceState.kind(stored, state.publications(), state.ephemeral());
         Routing routing =

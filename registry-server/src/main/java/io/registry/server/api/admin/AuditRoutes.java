@@ -63,7 +63,8 @@ final class AuditRoutes {
             @Nullable String user,
             @Nullable String cause,
             @Nullable String detail,
-            @Nullable Long count) {}
+            @Nullable Long count,
+            @Nullable String resource) {}
 
     private final AuditLog auditLog;
 
@@ -121,7 +122,8 @@ final class AuditRoutes {
                 entry.user(),
                 entry.cause(),
                 entry.detail(),
-                entry.count() == 0 ? null : entry.count());
+                entry.count() == 0 ? null : entry.count(),
+                entry.resource());
     }
 
     private static int checkLimit(int limit) {

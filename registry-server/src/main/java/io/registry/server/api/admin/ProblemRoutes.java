@@ -5,6 +5,7 @@ import io.registry.server.auth.Resource;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.RestrictedValue;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -67,10 +68,13 @@ final class ProblemRoutes {
 
     private Response problems(HttpCall call) {
         List<Row> rows = new ArrayList<>();
+        boolean readsEverything = policy.mayInspect(call.caller(), Resource.EVERYTHING)
+                && policy.mayListEntries(call.caller(), Resource.ALL);
         call.await(problems.everywhere()).stream()
                 .filter(report -> OF_CLUSTER.contains(report.problem().kind())
                         || policy.mayInspect(call.caller(), concerned(report.problem())))
-                .forEach(report -> rows.add(row(report.problem(), report.members())));
+                .forEach(report ->
+                        rows.add(row(RestrictedValue.shown(report.problem(), readsEverything), report.members())));
         Problem start = starting.get();
         if (start != null) {
             rows.add(0, row(start, List.of(start.subject())));

@@ -9,6 +9,7 @@ import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.query.Paging;
+import io.registry.server.diagnostics.ApplicationNames;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -84,7 +86,7 @@ public abstract class GrayCommand extends EntryCommand {
         JsonNode answer = store.server().envelope(listenersCall(store, key, planned, Paging.SIZE_MAX));
         List<JsonNode> rows =
                 answer.at("/data/listeners/pageItems").valueStream().toList();
-        Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", "/application");
+        Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", GrayCommand::application);
         if (planned == null) {
             table.column("RELEASE", "/grayName")
                     .column("STATE", row -> row.path("current").asBoolean(false) ? "current" : "behind");
@@ -130,6 +132,12 @@ public abstract class GrayCommand extends EntryCommand {
         } catch (RemoteException e) {
             return "cannot tell how many listeners get it: " + CommandFailure.ofCall(e);
         }
+    }
+
+    private static String application(JsonNode listener) {
+        return Objects.requireNonNullElse(
+                ApplicationNames.declared(Json.text(listener, "application")),
+                Json.text(listener, "inferredApplication"));
     }
 
     private static String labels(JsonNode listener) {

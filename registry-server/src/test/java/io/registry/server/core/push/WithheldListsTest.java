@@ -93,7 +93,7 @@ class WithheldListsTest {
         assertThat(small.notices).isEqualTo(1);
         assertThat(problems()).singleElement().satisfies(problem -> {
             assertThat(problem.subject()).isEqualTo(orders.fullName());
-            assertThat(problem.text()).contains("unknown at 127.0.0.1:1 receives at most 65536");
+            assertThat(problem.text()).contains("but 127.0.0.1:1 receives at most 65536");
             assertThat(problem.advice()).contains("registry.max-message-bytes");
         });
 

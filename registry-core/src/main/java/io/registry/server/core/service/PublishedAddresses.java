@@ -1,0 +1,63 @@
+package io.registry.server.core.service;
+
+import io.registry.api.model.InstanceKey;
+import io.registry.distro.model.Cause;
+import io.registry.distro.model.ClientKind;
+import io.registry.distro.model.DistroRecord;
+import io.registry.distro.model.Version;
+import io.registry.server.core.client.Published;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the records that hold each address of a service. After a restart or a move, the old connection's record outlasts
+ * the registration of its successor, and people must see the two as one instance.
+ *
+ * <p><b>Threading</b>: on the loop only.
+ */
+final class PublishedAddresses {
+
+    private record Ending(Version version, Cause cause) {}
+
+    private final Map<InstanceKey, Integer> records = new HashMap<>(2);
+
+    /** How a client last left an address that other records still hold. */
+    private final Map<InstanceKey, Ending> endings = new HashMap<>(2);
+
+    /** Returns whether the address is new. */
+    boolean add(InstanceKey address) {
+        endings.remove(address);
+        return records.merge(address, 1, Integer::sum) == 1;
+    }
+
+    /**
+     * Returns why the address is gone, or null if another record holds it. An old connection that expires after its
+     * successor has ended is not the reason.
+     */
+    @Nullable
+    Cause remove(InstanceKey address, DistroRecord<?> record, Cause cause) {
+        boolean expired = record.kind() == ClientKind.CONNECTION
+                && (cause == Cause.FORGOTTEN || cause == Cause.TIMED_OUT || cause == Cause.OMITTED);
+        if (records.computeIfPresent(address, (any, count) -> count == 1 ? null : count - 1) != null) {
+            if (!expired) {
+                endings.put(address, new Ending(record.version(), cause));
+            }
+            return null;
+        }
+        Ending other = endings.remove(address);
+        return expired && other != null && other.version().compareTo(record.version()) > 0 ? other.cause() : cause;
+    }
+
+    void recount(Collection<Published> publications) {
+        records.clear();
+        endings.clear();
+        publications.forEach(each ->
+                each.publication().instances().forEach(one -> add(one.instance().key())));
+    }
+
+    int size() {
+        return records.size();
+    }
+}

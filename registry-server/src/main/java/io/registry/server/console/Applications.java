@@ -1,0 +1,123 @@
+package io.registry.server.console;
+
+import io.registry.distro.model.ClientId;
+import io.registry.server.auth.Grant;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.Core;
+import io.registry.server.core.command.ClientCatalog.Published;
+import io.registry.server.core.push.ConfigListenerView;
+import io.registry.server.diagnostics.ApplicationNames;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the applications behind this member's subscribers and listeners, for one query. It scans the instances when it
+ * first needs them.
+ *
+ * <p><b>Threading</b>: one thread.
+ */
+final class Applications {
+
+    /** {@code guessed} is whether only an IP address ties the subscriber to the provider. */
+    record Match(Providers.Provider provider, boolean guessed) {}
+
+    private record Host(String address, String declared) {}
+
+    private final Core core;
+    private final List<Grant> readable;
+    private final Map<String, Providers> byNamespace = new HashMap<>();
+    private final Map<ClientId, Optional<String>> subscribers = new HashMap<>();
+    private final Map<Host, Optional<String>> listeners = new HashMap<>();
+    private @Nullable Map<String, Set<Published>> byHost;
+
+    /** An inferred name reveals a service, so it needs one of {@code readable}. An older member sends none. */
+    Applications(Core core, @Nullable List<Grant> readable) {
+        this.core = core;
+        this.readable = readable == null ? List.of() : readable;
+    }
+
+    /** Returns what the process of a subscriber has registered in a namespace, whoever may see it. */
+    Optional<Match> match(String namespace, ClientId client, Consumers.Identity who) {
+        Providers providers = byNamespace.computeIfAbsent(
+                namespace,
+                any -> new Providers(core.local().services().services(namespace).keySet(), core.clientCatalog()));
+        String declared = ApplicationNames.declared(who.application());
+        Providers.Provider certain = providers.registeredBy(client.value(), declared);
+        if (certain != null) {
+            return Optional.of(new Match(certain, false));
+        }
+        // Behind a proxy, only the declared address can be that of an instance.
+        Providers.Provider guessed = providers.guess(who.clientIp().isEmpty() ? who.ip() : who.clientIp(), declared);
+        // This is a consumer that only shares the host of its Dubbo provider.
+        if (guessed == null || (guessed.isDubbo() && subscribesToOwn(client, guessed))) {
+            return Optional.empty();
+        }
+        return Optional.of(new Match(guessed, true));
+    }
+
+    private boolean subscribesToOwn(ClientId client, Providers.Provider provider) {
+        return !Collections.disjoint(core.pushes().subscriptions(client).keySet(), provider.services());
+    }
+
+    /** Returns the name of a subscriber that declares none, or null. */
+    @Nullable
+    String inferred(String namespace, ClientId client, Consumers.Identity who) {
+        if (readable.isEmpty() || ApplicationNames.declared(who.application()) != null) {
+            return null;
+        }
+        return subscribers
+                .computeIfAbsent(
+                        client,
+                        any -> match(namespace, client, who)
+                                .map(match -> match.provider().main())
+                                .filter(this::isReadable)
+                                .map(ApplicationNames::inferred))
+                .orElse(null);
+    }
+
+    /**
+     * Returns the name of a listener that declares none, or null. It has a connection of its own, often to another member,
+     * so only its addresses tie it to an application.
+     */
+    @Nullable
+    String inferred(ConfigListenerView listener) {
+        if (readable.isEmpty() || ApplicationNames.declared(listener.application()) != null) {
+            return null;
+        }
+        return listeners
+                .computeIfAbsent(new Host(listener.address(), listener.claims().address()), this::onlyApplication)
+                .orElse(null);
+    }
+
+    private Optional<String> onlyApplication(Host host) {
+        Map<String, Set<Published>> all = byHost == null
+                ? new Providers(core.local().services().services(), core.clientCatalog()).byHost()
+                : byHost;
+        byHost = all;
+        List<Published> there = Stream.of(host.address(), host.declared())
+                .flatMap(address -> all.getOrDefault(address, Set.of()).stream())
+                .toList();
+        List<String> names =
+                there.stream().map(ApplicationNames::inferred).distinct().toList();
+        // A persistent instance is usually no client, but a database or the like.
+        boolean named = there.stream().allMatch(each -> each.instance().ephemeral() && isReadable(each));
+        return named && names.size() == 1 ? Optional.of(names.get(0)) : Optional.empty();
+    }
+
+    private boolean isReadable(Published published) {
+        Resource service = Resource.of(published.service());
+        return readable.stream().anyMatch(grant -> grant.covers(service));
+    }
+
+    /** Returns the name to show, sort and search by; empty if there is none. */
+    static String shown(String sent, @Nullable String inferred) {
+        String declared = ApplicationNames.declared(sent);
+        return declared != null ? declared : inferred == null ? "" : inferred;
+    }
+}
