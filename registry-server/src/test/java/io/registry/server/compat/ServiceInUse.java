@@ -28,6 +28,7 @@ final class ServiceInUse implements AutoCloseable {
     private final Shell operator;
     private final SteadyCalls calls;
     private final List<Framework.Provider> providers = new ArrayList<>();
+    private final List<Framework.Provider> stopped = new ArrayList<>();
 
     ServiceInUse(Framework framework, Shell operator) {
         this.framework = framework;
@@ -58,8 +59,13 @@ final class ServiceInUse implements AutoCloseable {
         awaitAnswers(guide.restart(oldEast, () -> keep(startEast())), 1);
         awaitAnswers(keep(framework.startProvider("west", "127.2.0.2", false)), 1);
         guide.deletePod(oldWest);
-        providers.removeAll(List.of(oldEast, oldWest));
+        stopped.addAll(List.of(oldEast, oldWest));
+        providers.removeAll(stopped);
         drainStandby();
+    }
+
+    List<Framework.Provider> stopped() {
+        return List.copyOf(stopped);
     }
 
     Framework.Provider east() {

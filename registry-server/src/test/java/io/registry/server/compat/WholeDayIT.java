@@ -34,18 +34,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The events of a bad day, one after another. Three members require a login, behind the HAProxy of {@code docs/proxies.md}.
  * Spring Cloud Alibaba and Dubbo applications log in with a directory account, and call each other without retries, while
  * {@link Writers} write through the proxy. No call may fail, and no acknowledged write may be lost. A write may
  * fail, or have an unknown outcome, only during a {@link Disruption}.
+ *
+ * <p>Until the first fault, the console must show nothing but the deployment.
  *
  * <p>Applications can live on their caches for long, so each phase ends with changes that only the registry can bring them.
  */
@@ -151,9 +155,11 @@ class WholeDayIT {
         phase("the applications start", this::startApplications);
         phase("one member is upgraded", () -> upgrade(0));
         phase("the upgrade is completed", this::completeUpgrade);
+        Instant quietFrom = Instant.now();
         phase("the members are restarted", this::restartMembers);
         phase("the providers are redeployed", this::redeploy);
         phase("a gray release is promoted", this::promoteGrayRelease);
+        assertQuietSince(quietFrom);
         phase("the proxy restarts", this::restartProxy);
         phase("the leader is killed", this::killLeader);
         phase("the killed member is back", cluster::heal);
@@ -202,6 +208,78 @@ class WholeDayIT {
                 .filteredOn(write -> disruptions.stream().noneMatch(disruption -> disruption.covers(write)))
                 .as("failed writes and unknown outcomes outside of %s", disruptions)
                 .isEmpty();
+    }
+
+    /** After planned work, every member shows the providers that were replaced, and nothing else. */
+    private void assertQuietSince(Instant start) {
+        for (TestServer member : cluster.nodes()) {
+            Http http = member.http();
+            List<JsonNode> removals = shownSince(http, "gone", start);
+            assertThat(hostsOfConnections(removals))
+                    .as("the removals that %s shows: %s", member.address(), removals)
+                    .containsExactlyInAnyOrderElementsOf(hosts(ServiceInUse::stopped));
+            assertThat(removals)
+                    .extracting(event -> event.required("cause").asString())
+                    .isSubsetOf("withdrawn", "disconnected", "deregistered");
+            assertThat(hostsOfConnections(shownSince(http, "came", start)))
+                    .containsExactlyInAnyOrderElementsOf(hosts(service -> List.of(service.east(), service.west())));
+            assertThat(shownSince(http, "refused", start)).isEmpty();
+            // The writers register and deregister, so the two calls may see different moments.
+            await(
+                    "the first screen counts the listed instances",
+                    () -> listedInstances(http)
+                            == http.get("/v3/admin/core/state/summary")
+                                    .data()
+                                    .required("instances")
+                                    .asInt());
+        }
+        await(
+                "no problem is left",
+                () -> proxied.get("/v3/admin/core/state/problems").data().isEmpty());
+    }
+
+    private List<String> hosts(Function<ServiceInUse, List<Framework.Provider>> which) {
+        return services().stream()
+                .flatMap(service -> which.apply(service).stream())
+                .map(Framework.Provider::host)
+                .toList();
+    }
+
+    /** Leaves out the writers' persistent instances. */
+    private static List<String> hostsOfConnections(List<JsonNode> events) {
+        return events.stream()
+                .filter(event -> !event.required("clientId").asString().endsWith("#false"))
+                .map(event -> event.required("ip").asString())
+                .toList();
+    }
+
+    private static List<JsonNode> shownSince(Http http, String kind, Instant start) {
+        List<JsonNode> events = new ArrayList<>();
+        String before = "";
+        do {
+            JsonNode page = http.get(
+                            "/v3/admin/ns/history",
+                            "kind",
+                            kind,
+                            "audit",
+                            true,
+                            "fromMillis",
+                            start.toEpochMilli(),
+                            "limit",
+                            500,
+                            "before",
+                            before)
+                    .data();
+            events.addAll(page.findValues("event"));
+            before = page.path("next").asString("");
+        } while (!before.isEmpty());
+        return events;
+    }
+
+    private static int listedInstances(Http http) {
+        return http.get("/v3/admin/ns/catalog", "pageSize", "500").data().findValues("instances").stream()
+                .mapToInt(JsonNode::asInt)
+                .sum();
     }
 
     private void assertChangesArrive() {
