@@ -6,6 +6,7 @@ import io.registry.server.core.model.account.Account;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -13,18 +14,21 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All that a member remembers of a directory's answers about passwords, including that of the account that searches.
  *
  * <ul>
- *   <li>A {@link Verdict} spares the directory a repeated question. One that accepts holds only while its password is the
- *       last that the directory has accepted for the user, and the directory has neither refused nor replaced it since.
+ *   <li>A {@link Verdict} spares the directory a repeated question. One that accepts holds until the directory refuses
+ *       its password, or may have replaced it. A user can have several passwords, so another one replaces it only if the
+ *       entry has changed, or shows no changes at all.
  *   <li>A password that the directory has called wrong is not sent for an hour, so that a process which repeats it does
  *       not lock the account. The members tell each other, because clients try them all.
  *   <li>OpenLDAP also calls a right password wrong, for example while it has expired. So one that it has accepted is
- *       still sent, as long as the entry shows the same password and no new failure.
+ *       still sent, as long as the entry shows the same password and no new failure. The account that searches cannot
+ *       see its entry before it binds, and all logins depend on it, so its first pauses are shorter.
  * </ul>
  *
  * <p><b>Threading</b>: thread-safe. Blocks only while it tells the other members.
@@ -39,6 +43,14 @@ public final class PasswordMemory {
     /** Longer than the time after which directories commonly forget a failure. */
     private static final Duration WRONG_FOR = Duration.ofHours(1);
 
+    /** Some directories lock at the third failure, and forget a failure within a quarter of an hour. */
+    private static final Duration FIRST_RETRY = Duration.ofMinutes(1);
+
+    private static final Duration LATER_RETRIES = Duration.ofMinutes(15);
+
+    /** For one account. With one-time passwords, each login has another. */
+    private static final int PASSWORDS_MAX = 8;
+
     /** Enough to tell a user's passwords apart, and too few to identify one. */
     private static final int PASSWORD_DIGITS = 5;
 
@@ -48,11 +60,13 @@ public final class PasswordMemory {
      * An account, as the directory shows it before a bind.
      *
      * @param id that of the {@link LoginSource.User}
-     * @param version changes with the password, as far as the directory shows that
+     * @param version changes with the password, as far as the directory shows that; else {@link #NO_VERSION}
      * @param exact whether a password is right for just as long as the version stays the same
      * @param failures the times of the failed binds that the directory holds against it
      */
-    public record Entry(String id, String version, boolean exact, Set<String> failures) {}
+    public record Entry(String id, String version, boolean exact, Set<String> failures) {
+        static final String NO_VERSION = "[]";
+    }
 
     /** Stands for one password of one account, until the directory's password changes. Members send it to each other. */
     public record Mark(String user, String password) {
@@ -69,12 +83,26 @@ public final class PasswordMemory {
     /** Has the account if the password is right, and else the reason. A login made with it would end at {@code loginEndMillis}. */
     record Verdict(@Nullable Account account, String reason, long givenNanos, long loginEndMillis) {}
 
-    /** The last password that was accepted for an account, and the account as it was before the last bind with it. */
+    /** A password that was accepted for an account, and the account as it was before the last bind with it. */
     private record Right(String digest, Entry entry, boolean refusedSince) {
-        static final Right NONE = new Right("", new Entry("", "", false, Set.of()), true);
+        boolean is(String other) {
+            return digest.equals(other);
+        }
 
-        Right unlessReplaced(Entry now) {
-            return now.exact() && !now.version().equals(entry.version()) ? NONE : this;
+        boolean hasVersionOf(Entry now) {
+            return entry.version().equals(now.version());
+        }
+    }
+
+    /** When the directory first and last called a password wrong, without accepting it in between. */
+    private record Refusals(long firstNanos, long lastNanos) {
+        /** Goes by time and not by count, so that binds which fail together count as one. */
+        Duration readerPause() {
+            long lasting = lastNanos - firstNanos;
+            if (lasting < FIRST_RETRY.toNanos() / 2) {
+                return FIRST_RETRY;
+            }
+            return lasting < WRONG_FOR.toNanos() / 2 ? LATER_RETRIES : WRONG_FOR;
         }
     }
 
@@ -90,10 +118,10 @@ public final class PasswordMemory {
     private final VerifiedCache<String, Verdict> acceptedByName = new VerifiedCache<>(CACHED_MAX);
 
     /** Only {@link #update} uses it, under the lock, because even a read could bring an earlier value back. */
-    private final VerifiedCache<String, Right> rightById = new VerifiedCache<>(CACHED_MAX);
+    private final VerifiedCache<String, List<Right>> rightById = new VerifiedCache<>(CACHED_MAX);
 
     private final Lock lock = new ReentrantLock();
-    private final VerifiedCache<Mark, Long> wrongNanos = new VerifiedCache<>(CACHED_MAX);
+    private final VerifiedCache<Mark, Refusals> refusals = new VerifiedCache<>(CACHED_MAX);
 
     /** The consumers pass a mark to {@link #markWrong} and {@link #markRight} on the other members. */
     public PasswordMemory(Consumer<Mark> tellWrong, Consumer<Mark> tellRight, LongSupplier nanos) {
@@ -102,27 +130,54 @@ public final class PasswordMemory {
         this.nanos = nanos;
     }
 
-    /** Precedes a bind, and throws if that could help to lock the account. */
+    /** Precedes a user's bind, and throws if that could help to lock the account. */
     public void beforeBind(Entry entry, String password) throws RefusedException {
         String digest = digest(password);
-        Right right = update(entry.id(), last -> last.unlessReplaced(entry));
-        boolean harmless = right.digest().equals(digest)
-                && entry.exact()
-                && right.entry().failures().containsAll(entry.failures());
-        if (!harmless && isWrong(Mark.of(entry, password))) {
-            update(entry.id(), last -> last.digest().equals(digest) ? new Right(digest, last.entry(), true) : last);
-            throw new RefusedException("the directory has refused this password within the last hour, so it was not"
-                    + " sent again; if it is right by now, a successful ldap/test ends this pause");
+        boolean harmless = update(entry.id(), rights -> rights.filter(right -> !isReplaced(right, entry))).stream()
+                .anyMatch(right -> right.is(digest)
+                        && entry.exact()
+                        && right.entry().failures().containsAll(entry.failures()));
+        Refusals past = refusals.get(Mark.of(entry, password));
+        if (!harmless && past != null && isWithin(WRONG_FOR, past.lastNanos())) {
+            update(
+                    entry.id(),
+                    rights -> rights.map(right -> right.is(digest) ? new Right(digest, right.entry(), true) : right));
+            throw paused(WRONG_FOR);
         }
+    }
+
+    /** Does the same for the account that searches. */
+    public void beforeReaderBind(Entry entry, String password) throws RefusedException {
+        Refusals past = refusals.get(Mark.of(entry, password));
+        if (past != null && isWithin(past.readerPause(), past.lastNanos())) {
+            throw paused(past.readerPause());
+        }
+    }
+
+    private static RefusedException paused(Duration pause) {
+        return new RefusedException("the directory has refused this password, so it is not sent for "
+                + pause.toMinutes() + " min; if it is right by now, a successful ldap/test ends this pause");
+    }
+
+    /** Returns whether the directory's last word on a password was that it is wrong, however long ago. */
+    public boolean wasWrong(Entry entry, String password) {
+        return refusals.get(Mark.of(entry, password)) != null;
     }
 
     /** Records a successful bind. That of an administrator's {@code test} also ends a pause that only others know of. */
     public void accepted(Entry entry, String password, boolean test) {
+        String digest = digest(password);
+        // Where nothing shows a change, a second password cannot be told from a new one.
+        boolean showsChanges = !entry.version().equals(Entry.NO_VERSION);
+        update(
+                entry.id(),
+                rights -> Stream.concat(
+                        Stream.of(new Right(digest, entry, false)),
+                        rights.filter(other -> !other.is(digest) && showsChanges && other.hasVersionOf(entry))));
+        boolean tell = test || wasWrong(entry, password);
         Mark mark = Mark.of(entry, password);
-        update(entry.id(), last -> new Right(digest(password), entry, false));
-        boolean wasWrong = isWrong(mark);
         markRight(mark);
-        if (wasWrong || test) {
+        if (tell) {
             tellRight.accept(mark);
         }
     }
@@ -130,10 +185,10 @@ public final class PasswordMemory {
     /** Records a refused bind. It is not {@code wrong} if the directory has shown another cause, such as a lock. */
     public void refused(Entry entry, String password, boolean wrong) {
         String digest = digest(password);
-        update(entry.id(), last -> {
-            Right right = last.unlessReplaced(entry);
-            return right.digest().equals(digest) ? new Right(digest, entry, true) : right;
-        });
+        update(
+                entry.id(),
+                rights -> rights.filter(right -> !isReplaced(right, entry))
+                        .map(right -> right.is(digest) ? new Right(digest, entry, true) : right));
         if (wrong) {
             Mark mark = Mark.of(entry, password);
             markWrong(mark);
@@ -141,24 +196,30 @@ public final class PasswordMemory {
         }
     }
 
+    private static boolean isReplaced(Right right, Entry now) {
+        return now.exact() && !right.hasVersionOf(now);
+    }
+
     public void markWrong(Mark mark) {
-        wrongNanos.put(mark, nanos.getAsLong());
+        Refusals past = refusals.get(mark);
+        long now = nanos.getAsLong();
+        refusals.put(mark, new Refusals(past == null ? now : past.firstNanos(), now));
     }
 
     public void markRight(Mark mark) {
-        wrongNanos.remove(mark);
+        refusals.remove(mark);
     }
 
-    private boolean isWrong(Mark mark) {
-        Long since = wrongNanos.get(mark);
-        return since != null && nanos.getAsLong() - since < WRONG_FOR.toNanos();
+    private boolean isWithin(Duration time, long sinceNanos) {
+        return nanos.getAsLong() - sinceNanos < time.toNanos();
     }
 
-    private Right update(String id, UnaryOperator<Right> change) {
+    private List<Right> update(String id, UnaryOperator<Stream<Right>> change) {
         lock.lock();
         try {
-            Right before = Objects.requireNonNullElse(rightById.get(id), Right.NONE);
-            Right after = change.apply(before);
+            List<Right> before = Objects.requireNonNullElse(rightById.get(id), List.of());
+            List<Right> after =
+                    change.apply(before.stream()).limit(PASSWORDS_MAX).toList();
             if (!after.equals(before)) {
                 rightById.put(id, after);
             }
@@ -192,14 +253,15 @@ public final class PasswordMemory {
 
     /** Returns whether a verdict is too young to ask the directory again. */
     boolean isRecent(Verdict verdict) {
-        return nanos.getAsLong() - verdict.givenNanos()
-                < (verdict.account() == null ? REFUSED_FOR : ACCEPTED_FOR).toNanos();
+        return isWithin(verdict.account() == null ? REFUSED_FOR : ACCEPTED_FOR, verdict.givenNanos());
     }
 
     /** Returns whether nothing that the directory has said since speaks against a password that it has accepted. */
     boolean isStillRight(Account account, String password) {
         Account.External external = account.external();
-        Right right = external == null ? Right.NONE : update(external.id(), last -> last);
-        return !right.refusedSince() && right.digest().equals(digest(password));
+        String digest = digest(password);
+        return external != null
+                && update(external.id(), rights -> rights).stream()
+                        .anyMatch(right -> right.is(digest) && !right.refusedSince());
     }
 }

@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -68,6 +70,9 @@ final class Directory implements LoginSource {
 
     /** When a login has last met each group that is mapped but does not count. */
     private final Map<Problem, Long> ignoredNanos = new ConcurrentHashMap<>();
+
+    /** When a pause of the account that searches ends, one caller tries it, or they would lock it together. */
+    private final Lock retries = new ReentrantLock();
 
     private final LongSupplier nanos;
     private final TlsContexts tls;
@@ -129,8 +134,12 @@ final class Directory implements LoginSource {
         return entry.user();
     }
 
+    /** An administrator's {@code test} binds even during a pause. */
     private void bindAsUser(LdapConnection connection, LdapConnection.Entry entry, String password, boolean test)
             throws IOException, RefusedException {
+        if (!test) {
+            memory.beforeBind(entry.password(), password);
+        }
         bind(entry.password(), password, entry.locked(), test, () -> connection.checkPassword(entry, password));
     }
 
@@ -141,19 +150,26 @@ final class Directory implements LoginSource {
         }
         PasswordMemory.Entry reader =
                 new PasswordMemory.Entry(connection.url() + " " + config.bindDn(), "", false, Set.of());
+        boolean retry = memory.wasWrong(reader, config.bindPassword());
+        if (retry) {
+            retries.lock();
+        }
         try {
+            if (!test) {
+                memory.beforeReaderBind(reader, config.bindPassword());
+            }
             bind(reader, config.bindPassword(), false, test, connection::bindAsReader);
         } catch (RefusedException e) {
             throw new IOException(connection.url() + ", bind: " + e.getMessage(), e);
+        } finally {
+            if (retry) {
+                retries.unlock();
+            }
         }
     }
 
-    /** An administrator's {@code test} binds even during a pause. */
     private void bind(PasswordMemory.Entry entry, String password, boolean locked, boolean test, Bind bind)
             throws IOException, RefusedException {
-        if (!test) {
-            memory.beforeBind(entry, password);
-        }
         try {
             bind.send();
         } catch (RefusedException e) {

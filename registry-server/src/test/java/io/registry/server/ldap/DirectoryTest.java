@@ -4,6 +4,7 @@ import static io.registry.server.testkit.TestDirectory.BASE;
 import static io.registry.server.testkit.TestDirectory.password;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.unboundid.asn1.ASN1StreamReader;
 import com.unboundid.ldap.listener.interceptor.InMemoryInterceptedSearchRequest;
@@ -37,10 +38,16 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
@@ -177,6 +184,36 @@ class DirectoryTest {
 
             assertThat(alice(client).login()).isEqualTo("alice");
             assertThat(late.binds(TestDirectory.READER)).isOne();
+        }
+    }
+
+    @Test
+    void aWrongBindPasswordIsRetriedLessAndLessOftenAndByOneCallerAtATime() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        try (TestDirectory directory = new TestDirectory()) {
+            Directory client = new Directory(
+                    LdapMembers.config(url(directory.port()), "bind-password=old"),
+                    new GroupRoles(List.of()),
+                    new PasswordMemory(mark -> {}, mark -> {}, nanos::get),
+                    nanos::get);
+            assertThatThrownBy(client::probe).hasMessageContaining("error code 49");
+            List<Integer> retriedAt = new ArrayList<>();
+            ExecutorService callers = Executors.newFixedThreadPool(4);
+            try {
+                for (int minute = 1; minute <= 160; minute++) {
+                    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+                    int before = directory.binds(TestDirectory.READER);
+                    Callable<Throwable> login = () -> catchThrowable(() -> alice(client));
+                    for (Future<Throwable> each : callers.invokeAll(Collections.nCopies(4, login))) {
+                        assertThat(each.get()).hasMessageContaining("unavailable");
+                    }
+                    retriedAt.addAll(Collections.nCopies(directory.binds(TestDirectory.READER) - before, minute));
+                }
+            } finally {
+                callers.shutdownNow();
+            }
+
+            assertThat(retriedAt).containsExactly(1, 16, 31, 91, 151);
         }
     }
 

@@ -233,6 +233,17 @@ class PasswordPolicyTest {
     }
 
     @Test
+    void loginsReturnByThemselvesAfterALockOfTheAccountThatSearches() throws Exception {
+        assertThat(List.of("a", "b", "c")).noneMatch(guess -> accepts(READER, guess));
+        assertThat(members.at(0).logIn("orders", FIRST)).isEqualTo(UNAVAILABLE);
+        set(READER, "pwdAccountLockedTime");
+
+        members.pass(Duration.ofMinutes(1));
+
+        assertEveryMemberLogsIn();
+    }
+
+    @Test
     void aTestEndsThePauseOfTheAccountThatSearchesOnAllMembers() throws Exception {
         set(READER, "userPassword", SECOND);
         assertThat(members.at(0).probe()).isFalse();

@@ -10,6 +10,7 @@ import io.registry.server.auth.LoginFixture;
 import io.registry.server.auth.LoginFixture.Outcome;
 import io.registry.server.ldap.SimulatedDirectory.Account;
 import io.registry.server.ldap.SimulatedDirectory.Bind;
+import io.registry.server.ldap.SimulatedDirectory.Shows;
 import io.registry.server.testkit.TestDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks three members against the manual's rules for a directory's passwords, through seeded sequences of logins, new
- * passwords, expiries, outages and restarts. The model knows only the binds that the directory has seen.
+ * and second passwords, expiries, outages and restarts. The model knows only the binds that the directory has seen.
  * {@code -Dsim.first} and {@code -Dsim.count} choose the seeds.
  */
 @Tag("slow")
@@ -67,7 +68,10 @@ class PasswordSimulationTest {
                             "dead in an outage",
                             "login in grace",
                             "login past grace",
+                            "reader back by itself",
+                            "reader refused again",
                             "right again",
+                            "second password standing by",
                             "standing by",
                             "wrong and paused");
         }
@@ -75,17 +79,15 @@ class PasswordSimulationTest {
 
     /** What one member has learned since its start. */
     private static final class Knowledge {
-        /** The last password that the directory has accepted for an account. */
-        final Map<Account, String> right = new HashMap<>();
+        private final Map<Account, Map<String, Integer>> right = new HashMap<>();
 
-        /** The accounts whose right password has been refused since, or has been seen to be replaced. */
-        final Set<Account> dead = new HashSet<>();
+        /** The right passwords that have been refused since. */
+        final Set<String> dead = new HashSet<>();
 
         /** The accounts that have had a failure since this member's last bind with their right password. */
         final Set<Account> failed = new HashSet<>();
 
-        /** When the directory last refused a password to any member. */
-        final Map<String, Long> paused = new HashMap<>();
+        final Map<String, Refused> paused = new HashMap<>();
 
         /** By the name as it was typed, and the password. */
         final Map<String, Long> acceptedAt = new HashMap<>();
@@ -98,6 +100,22 @@ class PasswordSimulationTest {
 
         Knowledge(String bindPassword) {
             this.bindPassword = bindPassword;
+        }
+
+        /** Returns the accepted passwords that are not known to be replaced, with the entry's version at that time. */
+        Map<String, Integer> right(Account account) {
+            return right.computeIfAbsent(account, any -> new HashMap<>());
+        }
+    }
+
+    /** When the directory first and last refused a password to any member, without accepting it in between. */
+    private record Refused(long firstAt, long lastAt) {
+        long readerPause() {
+            long lasting = lastAt - firstAt;
+            if (lasting >= 30 * MINUTE_MILLIS) {
+                return HOUR_MILLIS;
+            }
+            return lasting >= MINUTE_MILLIS / 2 ? 15 * MINUTE_MILLIS : MINUTE_MILLIS;
         }
     }
 
@@ -123,10 +141,12 @@ class PasswordSimulationTest {
             this.directory = directory;
             this.members = members;
             this.url = "ldap://127.0.0.1:" + server.port();
-            this.reader = directory.add(TestDirectory.READER, "reader", false);
+            this.reader = directory.add(TestDirectory.READER, "reader", Shows.NOTHING);
             this.users = List.of(
-                    directory.add(server.person("orders", "dev"), "orders", true),
-                    directory.add(server.person("billing", "dev"), "billing", false));
+                    directory.add(server.person("orders", "dev"), "orders", Shows.PASSWORD_TIME),
+                    directory.add(server.person("billing", "dev"), "billing", Shows.NOTHING),
+                    directory.add(server.person("stock", "dev"), "stock", Shows.MODIFICATION));
+            users.get(2).changePassword(true);
         }
 
         void play() throws IOException {
@@ -135,7 +155,7 @@ class PasswordSimulationTest {
             }
             for (int i = 0; i < STEPS; i++) {
                 members.pass(Duration.ofSeconds(1));
-                step(random.nextInt(100), pick(List.of(0, 0, 0, 1, 2)), users.get(random.nextInt(4) / 3));
+                step(random.nextInt(100), pick(List.of(0, 0, 0, 1, 2)), users.get(pick(List.of(0, 0, 0, 1, 2, 2))));
             }
         }
 
@@ -145,7 +165,7 @@ class PasswordSimulationTest {
 
         void step(int kind, int member, Account user) throws IOException {
             if (kind < 58) {
-                String former = user.name + (user.generation - 1);
+                String former = user.former();
                 String password =
                         pick(List.of(user.password(), user.password(), user.password(), former, former, "typo"));
                 String typed = pick(List.of(user.name, user.name, user.name.toUpperCase(Locale.ROOT)));
@@ -154,12 +174,15 @@ class PasswordSimulationTest {
                 useTokens(member);
             } else if (kind < 77) {
                 pass(pick(List.of(11, 11, 45, 70, 70, 1_500, 3_590)));
+            } else if (kind < 79) {
+                changePasswords(user);
             } else if (kind < 81) {
-                user.changePassword();
-                trace.add("new password " + user.password());
+                changePasswordsBeforeAnOutage(member, user);
             } else if (kind < 87) {
                 user.expired = !user.expired && random.nextBoolean();
                 trace.add(user.name + " expired=" + user.expired);
+            } else if (kind < 89) {
+                refuseReaderFor(pick(List.of(11, 11, 70)));
             } else if (kind < 93) {
                 directory.down = !directory.down && random.nextBoolean();
                 trace.add("down=" + directory.down);
@@ -170,9 +193,47 @@ class PasswordSimulationTest {
                 members.test(member, user.name, user.password());
                 learn(member, true);
             } else if (random.nextBoolean()) {
-                reader.changePassword();
+                reader.changePassword(false);
                 trace.add("new password " + reader.password());
             }
+        }
+
+        void changePasswords(Account user) {
+            boolean mayHaveTwo = user.shows == Shows.MODIFICATION;
+            if (mayHaveTwo && user.has(user.former()) && random.nextBoolean()) {
+                user.removeFormer();
+            } else {
+                user.changePassword(mayHaveTwo && random.nextInt(4) > 0);
+            }
+            trace.add("password " + user.password() + ", and the former=" + user.has(user.former()));
+        }
+
+        /** Chance alone seldom has both passwords in use when the directory goes down. */
+        void changePasswordsBeforeAnOutage(int member, Account user) {
+            authenticate(member, user, user.name, user.password(), true);
+            changePasswords(user);
+            authenticate(member, user, user.name, user.password(), true);
+            if (random.nextBoolean()) {
+                authenticate(member, user, user.name, user.former(), true);
+            }
+            boolean wasDown = directory.down;
+            directory.down = true;
+            trace.add("down for two calls");
+            pass(70);
+            authenticate(member, user, user.name, user.former(), true);
+            authenticate(member, user, user.name, user.password(), true);
+            directory.down = wasDown;
+        }
+
+        /** As a lock or a restore does, while the password stays right. */
+        void refuseReaderFor(int seconds) {
+            trace.add("the reader is refused");
+            reader.expired = true;
+            pass(1);
+            pass(seconds);
+            reader.expired = false;
+            trace.add("the reader is accepted");
+            pass(pick(List.of(11, 50, 900)));
         }
 
         void restart(int member) throws IOException {
@@ -204,7 +265,9 @@ class PasswordSimulationTest {
         }
 
         boolean canAsk(Knowledge knows) {
-            return !directory.down && reader.accepts(knows.bindPassword);
+            return !directory.down
+                    && reader.accepts(knows.bindPassword)
+                    && !isPaused(knows, reader, knows.bindPassword);
         }
 
         boolean isWithin(long millis, long since) {
@@ -213,11 +276,13 @@ class PasswordSimulationTest {
 
         /** A new password ends the pauses of an account only if its entry shows it. */
         String pauseKey(Account account, String password) {
-            return account.name + " " + (account.dated ? account.generation : 0) + " " + password;
+            return account.name + " " + account.shownVersion() + " " + password;
         }
 
         boolean isPaused(Knowledge knows, Account account, String password) {
-            return isWithin(HOUR_MILLIS, knows.paused.getOrDefault(pauseKey(account, password), 0L));
+            Refused refused = knows.paused.get(pauseKey(account, password));
+            return refused != null
+                    && isWithin(account.equals(reader) ? refused.readerPause() : HOUR_MILLIS, refused.lastAt());
         }
 
         /** Takes in the binds that a member has just made, and returns those of users. */
@@ -226,26 +291,37 @@ class PasswordSimulationTest {
             List<Bind> binds = directory.takeBinds();
             for (Bind bind : binds) {
                 Account account = bind.account();
+                String key = pauseKey(account, bind.password());
+                boolean wasRefused = knows.paused.containsKey(key);
                 boolean paused = isPaused(knows, account, bind.password());
-                assertThat(bind.counted() && paused && !test)
-                        .as("a wrong password is sent again within an hour")
+                assertThat((bind.counted() || account.equals(reader)) && paused && !test)
+                        .as("a refused password is sent again within its pause")
                         .isFalse();
+                note(
+                        account.equals(reader) && wasRefused && !test,
+                        bind.accepted() ? "reader back by itself" : "reader refused again");
                 for (Knowledge each : known) {
                     if (each != null && !bind.accepted()) {
-                        each.paused.put(pauseKey(account, bind.password()), members.now());
-                    } else if (each != null && (paused || test)) {
-                        each.paused.remove(pauseKey(account, bind.password()));
+                        each.paused.merge(
+                                key,
+                                new Refused(members.now(), members.now()),
+                                (past, now) -> new Refused(past.firstAt(), now.lastAt()));
+                    } else if (each != null && (wasRefused || test)) {
+                        each.paused.remove(key);
                     }
                     if (each != null && bind.counted()) {
                         each.failed.add(account);
                     }
                 }
                 if (bind.accepted()) {
-                    knows.right.put(account, bind.password());
-                    knows.dead.remove(account);
+                    knows.right(account)
+                            .values()
+                            .removeIf(version -> account.shows == Shows.NOTHING || version != account.version);
+                    knows.right(account).put(bind.password(), account.version);
+                    knows.dead.remove(bind.password());
                     knows.failed.remove(account);
-                } else if (bind.password().equals(knows.right.get(account))) {
-                    knows.dead.add(account);
+                } else {
+                    knows.dead.add(bind.password());
                 }
                 noticeNewPassword(knows, account);
             }
@@ -253,8 +329,8 @@ class PasswordSimulationTest {
         }
 
         void noticeNewPassword(Knowledge knows, Account account) {
-            if (account.dated && !account.password().equals(knows.right.get(account))) {
-                knows.dead.add(account);
+            if (account.shows == Shows.PASSWORD_TIME) {
+                knows.right(account).values().removeIf(version -> version != account.version);
             }
         }
 
@@ -262,8 +338,8 @@ class PasswordSimulationTest {
             Knowledge knows = known[member];
             String key = typed + " " + password;
             long acceptedAt = knows.acceptedAt.getOrDefault(key, 0L);
-            boolean wasRight = password.equals(knows.right.get(user));
-            boolean remembered = basic && wasRight && !knows.dead.contains(user) && acceptedAt > 0;
+            boolean wasRight = knows.right(user).containsKey(password);
+            boolean remembered = basic && wasRight && !knows.dead.contains(password) && acceptedAt > 0;
             boolean justRefused = isWithin(REFUSAL_MILLIS, knows.refusedAt.getOrDefault(key, 0L));
             boolean paused = isPaused(knows, user, password);
 
@@ -271,7 +347,7 @@ class PasswordSimulationTest {
             Outcome outcome = basic ? logins.call(typed, password) : logins.logIn(typed, password);
             trace.add("member " + member + (basic ? " basic " : " login ") + key + ": " + outcome);
 
-            boolean harmless = user.dated && wasRight && !knows.failed.contains(user);
+            boolean harmless = user.shows == Shows.PASSWORD_TIME && wasRight && !knows.failed.contains(user);
             boolean asked = !learn(member, false).isEmpty();
             if (outcome == ACCEPTED && asked) {
                 assertThat(user.accepts(password))
@@ -284,16 +360,20 @@ class PasswordSimulationTest {
                 }
             } else if (outcome == ACCEPTED) {
                 assertThat(remembered)
-                        .as("only the last right password works from memory")
+                        .as("only a right password that is not replaced works from memory")
                         .isTrue();
                 assertThat(isWithin(MINUTE_MILLIS, acceptedAt) || !canAsk(knows) || knows.inOutage)
                         .as("the memory lasts a minute, unless there is an outage")
                         .isTrue();
                 note(!isWithin(MINUTE_MILLIS, acceptedAt), "standing by");
+                note(
+                        !isWithin(MINUTE_MILLIS, acceptedAt)
+                                && knows.right(user).size() > 1,
+                        "second password standing by");
             } else if (outcome == UNAVAILABLE) {
                 assertThat(canAsk(knows)).as("the directory could be asked").isFalse();
                 assertThat(remembered && hasRightsUntil(member, acceptedAt + LoginFixture.LIFE.toMillis()))
-                        .as("the last right password should stand by")
+                        .as("a right password should stand by")
                         .isFalse();
                 note(basic && acceptedAt > 0 && !remembered, "dead in an outage");
             } else if (!justRefused) {
@@ -305,7 +385,7 @@ class PasswordSimulationTest {
                 knows.refusedAt.put(key, members.now());
                 knows.acceptedAt.remove(key);
                 if (wasRight) {
-                    knows.dead.add(user);
+                    knows.dead.add(password);
                 }
                 noticeNewPassword(knows, user);
             }

@@ -20,32 +20,62 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SimulatedDirectory extends InMemoryOperationInterceptor {
 
+    /** What an entry shows of a change of its passwords. */
+    enum Shows {
+        /** {@code pwdChangedTime}, under a policy that allows one password. */
+        PASSWORD_TIME,
+        /** {@code modifyTimestamp}. */
+        MODIFICATION,
+        NOTHING
+    }
+
     static final class Account {
         final String name;
+        final Shows shows;
 
-        /** Whether the entry has {@code pwdChangedTime}. Without it, nothing shows that the password has changed. */
-        final boolean dated;
+        /** Counts the modifications of the entry. */
+        volatile int version;
 
         volatile int generation;
         volatile boolean expired;
+        private volatile boolean keepsFormer;
         private final List<String> failures = new ArrayList<>();
 
-        private Account(String name, boolean dated) {
+        private Account(String name, Shows shows) {
             this.name = name;
-            this.dated = dated;
+            this.shows = shows;
         }
 
         String password() {
             return name + generation;
         }
 
-        synchronized void changePassword() {
+        String former() {
+            return name + (generation - 1);
+        }
+
+        synchronized void changePassword(boolean keepFormer) {
+            version++;
             generation++;
+            keepsFormer = keepFormer;
             expired = false;
         }
 
+        synchronized void removeFormer() {
+            version++;
+            keepsFormer = false;
+        }
+
+        boolean has(String password) {
+            return password.equals(password()) || (keepsFormer && password.equals(former()));
+        }
+
         boolean accepts(String password) {
-            return !expired && password.equals(password());
+            return !expired && has(password);
+        }
+
+        int shownVersion() {
+            return shows == Shows.NOTHING ? 0 : version;
         }
     }
 
@@ -57,8 +87,8 @@ final class SimulatedDirectory extends InMemoryOperationInterceptor {
     private int failures;
     volatile boolean down;
 
-    Account add(String dn, String name, boolean dated) {
-        Account account = new Account(name, dated);
+    Account add(String dn, String name, Shows shows) {
+        Account account = new Account(name, shows);
         byDn.put(dn, account);
         return account;
     }
@@ -76,7 +106,7 @@ final class SimulatedDirectory extends InMemoryOperationInterceptor {
         }
         Account account = Objects.requireNonNull(byDn.get(bind.getRequest().getBindDN()));
         String password = bind.getRequest().getPassword().stringValue();
-        boolean wrong = !password.equals(account.password());
+        boolean wrong = !account.has(password);
         if (wrong) {
             account.failures.add(String.valueOf(++failures));
         } else {
@@ -93,10 +123,16 @@ final class SimulatedDirectory extends InMemoryOperationInterceptor {
     public synchronized void processSearchEntry(InMemoryInterceptedSearchEntry found) {
         Entry entry = found.getSearchEntry().duplicate();
         Account account = byDn.get(entry.getDN());
-        if (account != null && account.dated) {
-            entry.addAttribute("pwdChangedTime", String.valueOf(account.generation));
-            account.failures.forEach(time -> entry.addAttribute("pwdFailureTime", time));
-            found.setSearchEntry(entry);
+        if (account == null) {
+            return;
         }
+        entry.removeAttribute("modifyTimestamp");
+        if (account.shows == Shows.PASSWORD_TIME) {
+            entry.addAttribute("pwdChangedTime", String.valueOf(account.version));
+            account.failures.forEach(time -> entry.addAttribute("pwdFailureTime", time));
+        } else if (account.shows == Shows.MODIFICATION) {
+            entry.addAttribute("modifyTimestamp", String.valueOf(account.version));
+        }
+        found.setSearchEntry(entry);
     }
 }
