@@ -50,17 +50,19 @@ final class CertificateTrial {
     private static final int ROUNDS_MAX = 100;
 
     private final String host;
+    private final boolean inCluster;
     private final boolean betweenMembers;
 
     /**
      * Creates a trial.
      *
      * @param host at which members and migrated clients reach this node
-     * @param betweenMembers whether other members see the certificate
+     * @param clusterTls whether members use TLS among themselves
      */
-    CertificateTrial(String host, boolean betweenMembers) {
+    CertificateTrial(String host, boolean inCluster, boolean clusterTls) {
         this.host = host;
-        this.betweenMembers = betweenMembers;
+        this.inCluster = inCluster;
+        this.betweenMembers = inCluster && clusterTls;
     }
 
     /**
@@ -85,12 +87,15 @@ final class CertificateTrial {
                 throw new IOException(failure.getValue());
             }
         }
-        if (covers(current, host) && !covers(next, host)) {
+        if (inCluster && covers(current, host) && !covers(next, host)) {
             throw new IOException(fault("for " + hosts(next.own()), "also for " + host));
         }
         checkIntermediate(current, next);
         List<String> hosts = hosts(current.own());
-        if (!hosts.isEmpty() && hosts.stream().noneMatch(each -> covers(next, each))) {
+        // Either certificate may have a wildcard for a name of the other.
+        if (!hosts.isEmpty()
+                && hosts.stream().noneMatch(each -> covers(next, each))
+                && hosts(next.own()).stream().noneMatch(each -> covers(current, each))) {
             throw new IOException(fault("for " + hosts(next.own()), "for at least one of " + hosts));
         }
     }

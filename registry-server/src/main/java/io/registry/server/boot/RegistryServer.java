@@ -86,6 +86,7 @@ public class RegistryServer {
             Commands.runAndExit(args);
         }
         usePreparedBeans();
+        ignoreServerNames();
         try {
             SpringApplication application = application(args);
             application.addInitializers(starting -> FatalErrors.install());
@@ -106,6 +107,15 @@ public class RegistryServer {
     /** Starts a node in this JVM and returns when it serves clients. Closing the result stops the node. */
     public static ConfigurableApplicationContext start(String... args) {
         return application(args).run(args);
+    }
+
+    /**
+     * The JDK would refuse a client that calls by a name with an underscore, as containers have. With one certificate,
+     * the name decides nothing. The JDK reads this property once, before its first handshake as a server.
+     */
+    private static void ignoreServerNames() {
+        System.getProperties()
+                .merge("jdk.tls.server.disableExtensions", "server_name", (given, ours) -> given + "," + ours);
     }
 
     private static SpringApplication application(String[] args) {

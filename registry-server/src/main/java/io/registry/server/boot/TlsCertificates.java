@@ -6,7 +6,6 @@ import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
 import io.registry.server.metrics.Meters;
 import io.registry.server.net.MemberTls;
-import io.registry.server.net.NativeTls;
 import io.registry.server.net.PortTls;
 import io.registry.server.net.SocketTls;
 import io.registry.server.settings.ClusterSettings;
@@ -50,7 +49,6 @@ final class TlsCertificates {
     private final CertificateTrial trial;
     private final LongSupplier wallMillis;
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
-    private final NativeTls http = new NativeTls();
     private final @Nullable PortTls grpc;
     private final @Nullable MemberTls cluster;
     private final LongAdder loaded = new LongAdder();
@@ -76,7 +74,8 @@ final class TlsCertificates {
         this.wallMillis = wallMillis;
         this.trial = new CertificateTrial(
                 HostPort.of(members.advertise()).bareHost(),
-                !members.alone() && settings.cluster() != TlsSettings.Cluster.OFF);
+                !members.alone(),
+                settings.cluster() != TlsSettings.Cluster.OFF);
         this.files = new TlsFiles(settings);
         this.grpc = settings.grpc() == TlsSettings.Port.OFF
                 ? null
@@ -174,12 +173,6 @@ final class TlsCertificates {
         if (grpc != null) {
             grpc.use(managers.getKeyManagerFactory(), settings.clientAuth() ? managers.getTrustManagerFactory() : null);
         }
-        // Only the engines that Tomcat makes ask for a client certificate.
-        if (settings.http() && !settings.clientAuth()) {
-            http.use(
-                    managers.getKeyManagerFactory(),
-                    next.bundle().createSslContext().getDefaultSSLParameters());
-        }
         if (cluster != null) {
             cluster.use(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
         }
@@ -196,10 +189,6 @@ final class TlsCertificates {
 
     DefaultSslBundleRegistry bundles() {
         return bundles;
-    }
-
-    NativeTls http() {
-        return http;
     }
 
     /** Null if the SDK port does not use TLS. */

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemContent;
@@ -94,9 +94,9 @@ final class TlsFiles {
         }
         seen = contents;
         usable = false;
-        List<X509Certificate> chain = certificates(TlsSettings.CERTIFICATE, certificate, contents.get(0));
+        List<X509Certificate> given = certificates(TlsSettings.CERTIFICATE, certificate, contents.get(0));
         PrivateKey privateKey = privateKey(key, contents.get(1));
-        checkPair(chain.get(0).getPublicKey(), privateKey);
+        List<X509Certificate> chain = chain(certificateOf(privateKey, given), given);
         List<X509Certificate> trusted = settings.trustCertificate() == null
                 ? List.of()
                 : certificates(TlsSettings.TRUST_CERTIFICATE, settings.trustCertificate(), contents.get(2));
@@ -137,8 +137,9 @@ final class TlsFiles {
         }
     }
 
+    /** Spring would skip a block that follows another on the same line, as when files without a final newline are joined. */
     private static PemContent pem(byte[] content) {
-        return PemContent.of(SavedText.plain(content));
+        return PemContent.of(SavedText.plain(content).replace("-----BEGIN", "\n-----BEGIN"));
     }
 
     private static List<X509Certificate> certificates(String name, Path file, byte[] content) throws IOException {
@@ -166,23 +167,46 @@ final class TlsFiles {
                 + " (expected: a private key as PEM, with registry.tls.private-key-password where it is encrypted)");
     }
 
+    /** Puts each issuer behind what it has issued, and each certificate only once: the JDK takes no other chain. */
+    private static List<X509Certificate> chain(X509Certificate own, List<X509Certificate> given) throws IOException {
+        List<X509Certificate> chain = new ArrayList<>();
+        List<X509Certificate> rest = new ArrayList<>(given);
+        for (X509Certificate next = own; next != null; ) {
+            chain.add(next);
+            rest.removeIf(next::equals);
+            X500Principal issuer = next.getIssuerX500Principal();
+            next = rest.stream()
+                    .filter(each -> each.getSubjectX500Principal().equals(issuer))
+                    .findFirst()
+                    .orElse(null);
+        }
+        if (!rest.isEmpty()) {
+            throw new IOException(TlsSettings.CERTIFICATE + ": " + rest.get(0).getSubjectX500Principal()
+                    + " is not in the chain, which ends with a certificate issued by "
+                    + chain.get(chain.size() - 1).getIssuerX500Principal()
+                    + " (expected: one certificate for the key, and only its issuers)");
+        }
+        return chain;
+    }
+
     /** A poll between the replacement of the two files sees a certificate and a key that do not match. */
-    private static void checkPair(PublicKey certified, PrivateKey key) throws IOException {
+    private static X509Certificate certificateOf(PrivateKey key, List<X509Certificate> given) throws IOException {
         String algorithm = signatureBy(key);
         byte[] anything = {1, 2, 3};
-        try {
-            Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(key);
-            signing.update(anything);
-            byte[] signature = signing.sign();
-            Signature checking = Signature.getInstance(algorithm);
-            checking.initVerify(certified);
-            checking.update(anything);
-            if (checking.verify(signature)) {
-                return;
+        for (X509Certificate each : given) {
+            try {
+                Signature signing = Signature.getInstance(algorithm);
+                signing.initSign(key);
+                signing.update(anything);
+                Signature checking = Signature.getInstance(algorithm);
+                checking.initVerify(each.getPublicKey());
+                checking.update(anything);
+                if (checking.verify(signing.sign())) {
+                    return each;
+                }
+            } catch (GeneralSecurityException e) {
+                // Keys of different algorithms do not match either.
             }
-        } catch (GeneralSecurityException e) {
-            // Keys of different algorithms do not match either.
         }
         throw new IOException(
                 TlsSettings.PRIVATE_KEY + ": not the key of " + TlsSettings.CERTIFICATE + " (expected: its key)");

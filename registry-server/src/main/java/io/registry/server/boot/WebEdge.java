@@ -164,8 +164,6 @@ class WebEdge {
                 Ssl ssl = Ssl.forBundle(TlsCertificates.BUNDLE);
                 ssl.setClientAuth(tls.clientAuth() ? Ssl.ClientAuth.NEED : Ssl.ClientAuth.NONE);
                 factory.setSsl(ssl);
-                factory.addConnectorCustomizers(connector -> ((TomcatProtocol) connector.getProtocolHandler())
-                        .prefer(node.web().tls().http()));
             }
             factory.setSslBundles(node.web().tls().bundles());
         };

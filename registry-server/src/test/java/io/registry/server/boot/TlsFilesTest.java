@@ -15,8 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +36,7 @@ class TlsFilesTest {
     private static TestCertificates certificates;
     private static TestCertificates.Pair own;
     private static TestCertificates.Pair other;
+    private static TestCertificates.Pair leaf;
 
     @TempDir
     private Path directory;
@@ -43,6 +47,7 @@ class TlsFilesTest {
         certificates = TestCertificates.in(shared);
         own = certificates.issue("own");
         other = certificates.issue("other");
+        leaf = certificates.intermediate("issuer").issue("leaf");
     }
 
     private TestCertificates.Pair copyOfOwn() throws IOException {
@@ -117,6 +122,51 @@ class TlsFilesTest {
             // Otherwise closing the other end waits for its whole timeout.
             calling.shutdownOutput();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "leaf issuer root",
+                "leaf root issuer",
+                "root issuer leaf",
+                "leaf leaf issuer root",
+                "leaf issuer issuer root root",
+                "key leaf issuer root"
+            })
+    void aChainIsTakenInAnyOrder(String parts) throws IOException {
+        for (String between : List.of("\n", "")) {
+            TlsFiles.Loaded loaded =
+                    Objects.requireNonNull(joined(parts, between).readChanged());
+
+            assertThat(loaded.chain())
+                    .map(each -> each.getSubjectX500Principal().getName())
+                    .containsExactly("CN=leaf", "CN=issuer", "CN=Test");
+            assertThat(loaded.bundle().getManagers().getKeyManagers()).isNotEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"leaf root, CN=Test, CN=issuer", "other leaf issuer root, CN=other, CN=Test"})
+    void aCertificateThatIsNotInTheChainIsNamed(String parts, String stray, String lastIssuer) throws IOException {
+        assertThatThrownBy(joined(parts, "\n")::readChanged)
+                .hasMessageStartingWith("registry.tls.certificate: " + stray
+                        + " is not in the chain, which ends with a certificate issued by " + lastIssuer);
+    }
+
+    /** Returns the key of {@code leaf} with a file that is joined from the named blocks. */
+    private TlsFiles joined(String parts, String between) throws IOException {
+        String[] chain = Files.readString(leaf.certificate()).split("(?=-----BEGIN)", -1);
+        Map<String, String> blocks = Map.of(
+                "leaf", chain[0],
+                "issuer", chain[1],
+                "root", chain[2],
+                "key", Files.readString(leaf.key()),
+                "other", Files.readString(other.certificate()).split("(?=-----BEGIN)", -1)[0]);
+        String text = Stream.of(parts.split(" ", -1))
+                .map(part -> Objects.requireNonNull(blocks.get(part)).strip())
+                .collect(Collectors.joining(between));
+        return files(new TestCertificates.Pair(Files.writeString(directory.resolve("joined.pem"), text), leaf.key()));
     }
 
     @Test

@@ -2,12 +2,12 @@ package io.registry.server.http.servlet;
 
 import io.registry.server.http.servlet.HttpConnections.Connection;
 import io.registry.server.http.servlet.HttpConnections.Phase;
-import io.registry.server.net.NativeTls;
 import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -18,11 +18,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLEngine;
+import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.apache.tomcat.util.net.openssl.ciphers.Cipher;
+import org.apache.tomcat.util.net.openssl.ciphers.Group;
+import org.apache.tomcat.util.net.openssl.ciphers.SignatureScheme;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,21 +79,23 @@ final class TomcatEndpoint extends NioEndpoint {
     private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private volatile @Nullable HttpCapacity capacity;
     private volatile @Nullable BlockedWrites blockedWrites;
-    private volatile @Nullable NativeTls nativeTls;
     private @Nullable Future<?> deadlines;
 
     void limit(HttpCapacity limits) {
         capacity = limits;
     }
 
-    void prefer(NativeTls tls) {
-        nativeTls = tls;
-    }
-
+    /** Tomcat's HTTP/2 refuses a host name with an underscore, so a client that calls by one gets HTTP/1.1. */
     @Override
-    protected NioChannel createChannel(SocketBufferHandler buffers) {
-        NativeTls tls = nativeTls;
-        return tls == null ? super.createChannel(buffers) : new NativeTlsChannel(buffers, this, tls);
+    protected SSLEngine createSSLEngine(
+            @Nullable String host,
+            List<Cipher> ciphers,
+            @Nullable List<String> offered,
+            List<String> protocols,
+            List<Group> groups,
+            List<SignatureScheme> signatures) {
+        boolean hasUnderscore = host != null && host.contains("_");
+        return super.createSSLEngine(host, ciphers, hasUnderscore ? List.of() : offered, protocols, groups, signatures);
     }
 
     private HttpCapacity capacity() {
@@ -243,6 +250,10 @@ final class TomcatEndpoint extends NioEndpoint {
         try {
             tracked.triage = triage;
             super.processSocket(socket, event, false);
+            // HTTP/2 has timeouts of its own. Without this, the deadline for a request's head would close it.
+            if (socket.getCurrentProcessor() instanceof Processor processor && processor.isUpgrade()) {
+                entered(socket, Phase.BODY, true, true);
+            }
         } finally {
             socket.getLock().unlock();
             tracked.connection.finish();

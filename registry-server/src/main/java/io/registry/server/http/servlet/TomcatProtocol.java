@@ -1,7 +1,6 @@
 package io.registry.server.http.servlet;
 
 import io.registry.server.http.servlet.HttpConnections.Phase;
-import io.registry.server.net.NativeTls;
 import jakarta.servlet.ServletConnection;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
@@ -57,11 +56,6 @@ public final class TomcatProtocol extends Http11NioProtocol {
     /** Call before the start. Spring creates the protocol, so this cannot be an argument of the constructor. */
     public void limit(HttpCapacity capacity) {
         endpoint.limit(capacity);
-    }
-
-    /** Call before the start, and only for a port with TLS. */
-    public void prefer(NativeTls tls) {
-        endpoint.prefer(tls);
     }
 
     /** Replaces the adapter that the connector will set. */

@@ -54,8 +54,6 @@ class CertificateRenewalTest {
                     .issueWith("client", "-ext", NAMES, "-ext", "eku=clientAuth")
                     .copyTo(inUse);
             assertKept(server, "without serverAuth");
-            intermediate.issueWith("named", "-ext", "san=dns:localhost").copyTo(inUse);
-            assertKept(server, "for [localhost] (expected: also for 127.0.0.1)");
 
             Pair renewed = intermediate.issueWith("renewed", "-ext", NAMES, "-ext", "eku=serverAuth");
             String chain = Files.readString(renewed.certificate());
@@ -84,6 +82,29 @@ class CertificateRenewalTest {
             awaitShown(server, "CN=fewer");
             authority.issueWith("wildcard", "-ext", "san=dns:*.example.test").copyTo(inUse);
             awaitShown(server, "CN=wildcard");
+            authority.issueWith("narrow", "-ext", "san=dns:c.example.test").copyTo(inUse);
+            awaitShown(server, "CN=narrow");
+        }
+    }
+
+    @Test
+    void aStandaloneServerMayDropItsOwnAddress() {
+        authority.issue("working").copyTo(inUse);
+        try (TestServer server = TestServer.start(options())) {
+            authority.issueWith("named", "-ext", "san=dns:localhost").copyTo(inUse);
+
+            awaitShown(server, "CN=named");
+        }
+    }
+
+    /** Members send clients to each other's addresses, also where they use no TLS among themselves. */
+    @Test
+    void aMemberMayNotDropItsOwnAddress() {
+        authority.issue("working").copyTo(inUse);
+        try (TestCluster cluster = TestCluster.start(2, options())) {
+            authority.issueWith("named", "-ext", "san=dns:localhost").copyTo(inUse);
+
+            assertKept(cluster.node(0), "for [localhost] (expected: also for 127.0.0.1)");
         }
     }
 

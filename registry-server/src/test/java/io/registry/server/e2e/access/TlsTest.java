@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
@@ -160,9 +162,14 @@ class TlsTest {
                 SSLSocket tls = socket.shakeHands()) {
             tls.getOutputStream().write(LIVENESS.getBytes(StandardCharsets.US_ASCII));
             socket.getOutputStream().write(new byte[] {23, 3, 3, (byte) (length >> 8), (byte) length});
-            socket.release();
+            socket.getOutputStream().write(new byte[length]);
 
-            assertThat(tls.getInputStream()).asString(StandardCharsets.US_ASCII).doesNotContain("UP");
+            // The server sends an alert, which a reset may overtake.
+            assertThatThrownBy(() -> {
+                        socket.release();
+                        tls.getInputStream().read();
+                    })
+                    .isInstanceOfAny(SSLException.class, SocketException.class);
         }
     }
 
@@ -178,7 +185,6 @@ class TlsTest {
         }
     }
 
-    /** BoringSSL, which serves the clients of TLS 1.3, lacks this suite. */
     @Test
     void aClientWithOnlyAnOldCipherSuiteIsServedOverHttps() {
         SSLParameters old =
@@ -312,7 +318,7 @@ class TlsTest {
             socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return e instanceof java.net.SocketException ? "" : e.toString();
+            return e instanceof SocketException ? "" : e.toString();
         }
     }
 
