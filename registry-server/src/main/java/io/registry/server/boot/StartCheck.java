@@ -43,7 +43,8 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
         RegistryProperties properties = RegistryProperties.read(settings);
         checkBindable(settings, properties.address());
         checkTemporaryDirectory();
-        List<String> ofSpring = SpringSettings.filter(environment);
+        List<String> ofSpring =
+                SpringSettings.filter(environment, properties.tls().http());
         if (!RegistryServer.isGeneratingBeans()) {
             StartLines.starting();
             settings.translated().forEach((name, origin) -> LOG.info("as in Nacos: {} from {}", name, origin));

@@ -5,17 +5,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertyResolver;
 import org.springframework.core.env.PropertySource;
@@ -66,10 +70,31 @@ final class PropertyFiles extends PropertiesPropertySourceLoader {
         return text.contains("\0") || text.contains("\ufffd");
     }
 
-    /** Reads the file of one setting. Spring uses the default charset, which on Java 17 is that of the locale. */
-    static String read(InputStreamSource file, String name) {
+    /** Returns whether a value, as Spring reads it, is a file in UTF-16. Placeholders in such a file are not resolved. */
+    static boolean isUtf16(Object value) {
+        return value instanceof ConfigTreePropertySource.Value
+                && value.toString().contains("\0");
+    }
+
+    /** Decodes the files of {@code configtree:}. Spring uses the default charset, which on Java 17 is that of the locale. */
+    static void decodeTrees(ConfigurableEnvironment environment) {
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (source instanceof ConfigTreePropertySource tree) {
+                Map<String, Object> decoded = new LinkedHashMap<>();
+                for (String name : tree.getPropertyNames()) {
+                    ConfigTreePropertySource.Value file = Objects.requireNonNull(tree.getProperty(name));
+                    decoded.put(name, isMisread(file.toString()) ? read(file, name) : file);
+                }
+                Document document = new Document(new MapPropertySource(tree.getName(), decoded), tree, null);
+                environment.getPropertySources().replace(tree.getName(), document);
+            }
+        }
+    }
+
+    /** Drops the end of the last line, as Spring does. */
+    private static String read(InputStreamSource file, String name) {
         try (InputStream in = file.getInputStream()) {
-            return SavedText.of(in.readAllBytes());
+            return SavedText.of(in.readAllBytes()).replaceFirst("\r?\n\\z", "");
         } catch (IOException e) {
             throw new StartupException(name + ": " + e + " (expected: a file that can be read)");
         }

@@ -31,7 +31,6 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -101,6 +100,7 @@ public final class Settings {
 
     public static Settings of(ConfigurableEnvironment environment) {
         Settings settings = new Settings();
+        PropertyFiles.decodeTrees(environment);
         PropertyResolver earlier = PropertyFiles.asLatin1(environment);
         int precedence = 0;
         for (PropertySource<?> source : environment.getPropertySources()) {
@@ -125,13 +125,14 @@ public final class Settings {
                         .results()
                         .forEach(found -> settings.inPlaceholders.add(dots(found.group(1))));
                 String origin = isVariables ? "environment variable " + name : listed.getName();
-                String text = environment.resolvePlaceholders(value.toString());
-                Object before = PropertyFiles.asLatin1(listed).getProperty(name);
-                boolean same = before == null || text.chars().allMatch(c -> c < 0x80);
-                String latin1 = same ? text : earlier.resolvePlaceholders(String.valueOf(before));
-                if (value instanceof ConfigTreePropertySource.Value file && PropertyFiles.isMisread(file.toString())) {
-                    text = environment.resolvePlaceholders(PropertyFiles.read(file, name));
-                }
+                Object before = Objects.requireNonNullElse(
+                        PropertyFiles.asLatin1(listed).getProperty(name), value);
+                String text = PropertyFiles.isUtf16(before)
+                        ? value.toString()
+                        : environment.resolvePlaceholders(value.toString());
+                String misread = earlier.resolvePlaceholders(before.toString());
+                boolean same = text.chars().allMatch(c -> c < 0x80) && !PropertyFiles.isMisread(misread);
+                String latin1 = same ? text : misread;
                 Given given = new Given(name, SavedText.stripBom(text), SavedText.stripBom(latin1), origin, precedence);
                 if (PropertyFiles.isGuessed(listed, name)) {
                     settings.doubt(

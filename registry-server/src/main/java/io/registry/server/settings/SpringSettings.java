@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.core.env.CommandLinePropertySource;
@@ -50,6 +51,10 @@ public final class SpringSettings {
     }
 
     private static final String OURS = "none, or a setting from docs/reference/settings.md";
+
+    /** The server's own settings of HTTPS replace all of Spring's, also those from arguments. */
+    private static final Rule REPLACED_SSL =
+            new Rule("serverssl", Effect.IGNORED, "none; with registry.tls.http=required, server.ssl.* is ignored");
 
     /** The first match counts. */
     private static final List<Rule> RULES = List.of(
@@ -91,12 +96,12 @@ public final class SpringSettings {
     }
 
     /** Hides the ignored properties from Spring, and returns the warnings. */
-    public static List<String> filter(ConfigurableEnvironment environment) {
+    public static List<String> filter(ConfigurableEnvironment environment, boolean https) {
         List<String> warnings = new ArrayList<>();
         for (PropertySource<?> source :
                 environment.getPropertySources().stream().toList()) {
             if (source instanceof EnumerablePropertySource<?> listed && !isOwn(source)) {
-                Set<String> ignored = ignored(listed, warnings);
+                Set<String> ignored = ignored(listed, https, warnings);
                 if (!ignored.isEmpty()) {
                     environment.getPropertySources().replace(source.getName(), without(listed, ignored));
                 }
@@ -110,7 +115,7 @@ public final class SpringSettings {
                 || source.getName().contains(DEFAULTS.getDescription());
     }
 
-    private static Set<String> ignored(EnumerablePropertySource<?> source, List<String> warnings) {
+    private static Set<String> ignored(EnumerablePropertySource<?> source, boolean https, List<String> warnings) {
         boolean variables = source instanceof SystemEnvironmentPropertySource;
         Map<Rule, Set<String>> namesByRule = new LinkedHashMap<>();
         for (String name : source.getPropertyNames()) {
@@ -121,7 +126,7 @@ public final class SpringSettings {
                 continue;
             }
             String line = lower.replaceAll("[._-]", "") + "=" + value;
-            RULES.stream()
+            Stream.concat(https ? Stream.of(REPLACED_SSL) : Stream.empty(), RULES.stream())
                     .filter(rule -> rule.start().matcher(line).lookingAt())
                     .findFirst()
                     .ifPresent(rule -> namesByRule
@@ -130,7 +135,8 @@ public final class SpringSettings {
         }
         Set<String> ignored = new TreeSet<>();
         namesByRule.forEach((rule, names) -> {
-            boolean hide = rule.effect() == Effect.IGNORED && !(source instanceof CommandLinePropertySource<?>);
+            boolean hide = rule.equals(REPLACED_SSL)
+                    || (rule.effect() == Effect.IGNORED && !(source instanceof CommandLinePropertySource<?>));
             if (hide) {
                 ignored.addAll(names);
             }

@@ -133,6 +133,30 @@ class PropertyFilesTest {
     }
 
     @Test
+    void aFileInUtf16HasNoPlaceholders(@TempDir Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("registry.access.admin-password"),
+                MARK + "pass${ab:cd}word-123\r\n",
+                StandardCharsets.UTF_16LE);
+
+        assertThat(read("configtree:" + directory + "/").access().adminPassword())
+                .isEqualTo("pass${ab:cd}word-123");
+    }
+
+    @Test
+    void aPlaceholderForAFileInUtf16IsDecodedButASharedSecretStays(@TempDir Path directory) throws IOException {
+        byte[] content = (MARK + "correct horse\r\n").getBytes(StandardCharsets.UTF_16LE);
+        Files.write(directory.resolve("phrase"), content);
+        Files.writeString(directory.resolve("registry.access.admin-password"), "${phrase} battery");
+        Files.writeString(directory.resolve("registry.cluster.secret"), "${phrase}");
+
+        RegistryProperties properties = read("configtree:" + directory + "/");
+
+        assertThat(properties.access().adminPassword()).isEqualTo("correct horse battery");
+        assertThat(properties.cluster().secret()).isEqualTo(new String(content, Charset.defaultCharset()).trim());
+    }
+
+    @Test
     @EnabledIfSystemProperty(named = "sun.jnu.encoding", matches = "UTF-8")
     void aMisreadDirectoryStaysInUseBesideAnIgnoredProperty(@TempDir Path directory) throws IOException {
         Files.writeString(
@@ -141,7 +165,7 @@ class PropertyFilesTest {
         Path misread = Files.createDirectory(directory.resolve("\u00c3\u00bc"));
         ConfigurableEnvironment environment = environment(directory.toUri());
 
-        assertThat(SpringSettings.filter(environment)).anyMatch(line -> line.contains("management.security"));
+        assertThat(SpringSettings.filter(environment, false)).anyMatch(line -> line.contains("management.security"));
 
         assertThat(RegistryProperties.read(Settings.of(environment)).dataDir()).isEqualTo(misread);
     }

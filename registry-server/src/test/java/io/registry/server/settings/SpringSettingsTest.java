@@ -88,7 +88,7 @@ class SpringSettingsTest {
                 "SERVER_TOMCAT_ACCESSLOG_ENABLED", "true",
                 "SERVER_SSL_KEY_PASSWORD", "hush"));
 
-        List<String> warnings = SpringSettings.filter(environment);
+        List<String> warnings = SpringSettings.filter(environment, false);
 
         Binder binder = Binder.get(environment);
         assertThat(binder.bind("management.endpoints.web.exposure.include", String.class)
@@ -111,7 +111,7 @@ class SpringSettingsTest {
         ConfigurableEnvironment environment = environment(new SimpleCommandLinePropertySource(
                 "--management.endpoints.web.base-path=/manage", "--server.tomcat.accesslog.enabled=true"));
 
-        assertThat(SpringSettings.filter(environment))
+        assertThat(SpringSettings.filter(environment, false))
                 .hasSize(2)
                 .allMatch(line -> line.startsWith("passed to Spring unchecked: "));
         assertThat(environment.getProperty("management.endpoints.web.base-path"))
@@ -128,7 +128,7 @@ class SpringSettingsTest {
     void metricsThatWereTurnedOffStayOff(String name, String value) {
         ConfigurableEnvironment environment = variables(Map.of(name, value));
 
-        assertThat(SpringSettings.filter(environment))
+        assertThat(SpringSettings.filter(environment, false))
                 .singleElement()
                 .asString()
                 .startsWith("passed to Spring unchecked: " + name);
@@ -138,7 +138,7 @@ class SpringSettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"spring.datasource.password\uff1dhush", "server.ssl.key-password:hush"})
     void aValueAfterAWrongSeparatorIsNotShown(String name) {
-        assertThat(SpringSettings.filter(environment(new MapPropertySource("file", Map.of(name, "")))))
+        assertThat(SpringSettings.filter(environment(new MapPropertySource("file", Map.of(name, ""))), false))
                 .singleElement()
                 .asString()
                 .contains("password")
@@ -147,14 +147,16 @@ class SpringSettingsTest {
 
     @Test
     void documentedSettingsAndVariablesOfOthersCauseNoWarning() {
-        assertThat(SpringSettings.filter(variables(Map.of(
-                        "SERVER_PORT", "8848",
-                        "SERVER_NAME", "a",
-                        "LOGGING_FILE_NAME", "registry.log",
-                        "LOGGING_LEVEL_ROOT", "INFO",
-                        "SPRING_CONFIG_IMPORT", "configtree:/run/secrets/",
-                        "MANAGEMENT_SERVICE_HOST", "127.0.0.1",
-                        "MANAGEMENT_PORT", "tcp://127.0.0.1:80"))))
+        assertThat(SpringSettings.filter(
+                        variables(Map.of(
+                                "SERVER_PORT", "8848",
+                                "SERVER_NAME", "a",
+                                "LOGGING_FILE_NAME", "registry.log",
+                                "LOGGING_LEVEL_ROOT", "INFO",
+                                "SPRING_CONFIG_IMPORT", "configtree:/run/secrets/",
+                                "MANAGEMENT_SERVICE_HOST", "127.0.0.1",
+                                "MANAGEMENT_PORT", "tcp://127.0.0.1:80")),
+                        false))
                 .isEmpty();
     }
 
