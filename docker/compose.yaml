@@ -17,7 +17,7 @@ x-node: &node
 x-settings: &settings
   REGISTRY_CLUSTER_MEMBERS: node1:8848,node2:8848,node3:8848
   REGISTRY_CLUSTER_SECRET: ${REGISTRY_CLUSTER_SECRET:?at least 16 characters, the same for all nodes}
-  # Beyond loopback the server wants to be told whether clients need a password: open, or required.
+  # Beyond loopback the server wants to be told who logs in: with open nobody, not even operators; with required everybody.
   REGISTRY_ACCESS_MODE: open
   # The administrator's, from the first start on; where it is empty, one node says in which file it is.
   REGISTRY_ACCESS_ADMIN_PASSWORD: ${REGISTRY_ACCESS_ADMIN_PASSWORD:-}

@@ -51,15 +51,20 @@ class ManualIT {
 
         assertThat(examples).isNotEmpty();
         for (ShellExample example : examples) {
-            List<String> command = example.commandFor(SERVER.serverAddr());
-            if (example.reads()) {
-                // The history, for one, learns of a write after its response.
-                await().pollDelay(Duration.ZERO)
-                        .atMost(Duration.ofSeconds(60))
-                        .untilAsserted(() -> check(example, run(command, directory)));
-            } else {
-                check(example, run(command, directory));
-            }
+            follow(example, SERVER.serverAddr(), directory);
+        }
+    }
+
+    static void follow(ShellExample example, String serverAddr, Path directory)
+            throws IOException, InterruptedException {
+        List<String> command = example.commandFor(serverAddr);
+        if (example.reads()) {
+            // The history, for one, learns of a write after its response.
+            await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> check(example, run(command, directory)));
+        } else {
+            check(example, run(command, directory));
         }
     }
 
@@ -71,7 +76,7 @@ class ManualIT {
                 .isTrue();
     }
 
-    private static String run(List<String> command, Path directory) throws IOException, InterruptedException {
+    static String run(List<String> command, Path directory) throws IOException, InterruptedException {
         Path output = directory.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())

@@ -45,7 +45,7 @@ final class StartLines {
             LOG.info(
                     "this machine only; to serve a network: --server.address={}{}",
                     alone ? "0.0.0.0" : "ADDRESS",
-                    access.chosen() ? "" : " --registry.access.mode=required (or open, for no login)");
+                    access.chosen() ? "" : " --registry.access.clients=required (or open: only operators log in)");
         }
     }
 

@@ -108,7 +108,7 @@ public record AccessSettings(
         return hosts;
     }
 
-    /** A node beyond loopback needs an explicit mode. */
+    /** A node beyond loopback must be told who logs in. */
     private static AccessConfig config(Settings settings, InetAddress address) {
         String mode = settings.choice(MODE, UNSET, LOGINS);
         String clients = settings.choice(CLIENTS, UNSET, LOGINS);
@@ -120,9 +120,9 @@ public record AccessSettings(
         if (mode.equals(UNSET) && clients.equals(UNSET) && !address.isLoopbackAddress()) {
             throw new StartupException(MODE + ": not set, and server.address=" + address.getHostAddress()
                     + " can be reached from other machines (expected: both of these; required instead of open where"
-                    + " everybody has to log in)\n"
+                    + " applications have to log in, as operators do)\n"
                     + "    --server.address=" + address.getHostAddress() + "\n"
-                    + "    --" + MODE + "=open");
+                    + "    --" + CLIENTS + "=open");
         }
         boolean loopback = address.isLoopbackAddress();
         if (!clients.equals(UNSET)) {

@@ -383,9 +383,9 @@ class RegistryPropertiesTest {
     void addressBeyondLoopbackNeedsAChoice() {
         assertThatThrownBy(() -> read(Map.of("server.address", "0.0.0.0"))).hasMessage("""
                         registry.access.mode: not set, and server.address=0.0.0.0 can be reached from other machines \
-                        (expected: both of these; required instead of open where everybody has to log in)
+                        (expected: both of these; required instead of open where applications have to log in, as operators do)
                             --server.address=0.0.0.0
-                            --registry.access.mode=open""");
+                            --registry.access.clients=open""");
         assertThat(read(Map.of("server.address", "0.0.0.0", "registry.access.mode", "open"))
                         .address()
                         .isAnyLocalAddress())
