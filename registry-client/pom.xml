@@ -81,6 +81,14 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Tests need names with several addresses. -->
+          <argLine>${test.jvm-options} ${test.jit} ${test.soak} -Djdk.net.hosts.file=src/test/resources/hosts</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- Writes the version into src/main/java-templates. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>templating-maven-plugin</artifactId>

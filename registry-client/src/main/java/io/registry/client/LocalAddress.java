@@ -9,12 +9,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the address at which other hosts can reach this machine. */
@@ -71,13 +74,26 @@ public final class LocalAddress {
                 .orElse(LOOPBACK);
     }
 
-    /** Connecting a datagram socket selects a route without sending anything. */
+    /** Takes the first of the server's addresses that has a route. */
     private static @Nullable InetAddress source(ServerAddress server) {
+        try {
+            return Stream.of(InetAddress.getAllByName(server.host()))
+                    .map(address -> source(new InetSocketAddress(address, server.port())))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+        } catch (UnknownHostException e) {
+            return null;
+        }
+    }
+
+    /** Connecting a datagram socket selects a route without sending anything. */
+    private static @Nullable InetAddress source(InetSocketAddress server) {
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(server.host(), server.port()));
+            socket.connect(server);
             return socket.getLocalAddress();
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            // Unknown host, or no route.
+            // No route.
             return null;
         }
     }

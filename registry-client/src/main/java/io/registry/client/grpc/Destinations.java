@@ -2,17 +2,21 @@ package io.registry.client.grpc;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.registry.client.runtime.ClientRuntime;
-import io.registry.client.server.HostResolver;
 import io.registry.client.server.ServerAddress;
 import io.registry.client.tls.TlsContexts;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a server's address and loads the current certificates. Both may block, so they run off the loop.
+ * Resolves a server's addresses, anew for each connection, and loads the current certificates. Both may block, so they run off the loop.
  *
  * <p><b>Threading</b>: called and completed on the client loop.
  */
@@ -22,7 +26,6 @@ final class Destinations {
     record Destination(InetSocketAddress address, @Nullable SslContext tls) {}
 
     private final ClientRuntime runtime;
-    private final HostResolver resolver;
     private final @Nullable TlsContexts tls;
 
     /** The running lookups, and some that have ended. */
@@ -30,25 +33,40 @@ final class Destinations {
 
     Destinations(ClientRuntime runtime, @Nullable TlsContexts tls) {
         this.runtime = runtime;
-        this.resolver = new HostResolver(runtime);
         this.tls = tls;
     }
 
-    CompletableFuture<Destination> find(ServerAddress server, int port) {
-        TlsContexts contexts = tls;
-        if (server.isLiteral() && contexts == null) {
-            return resolver.resolve(server, port).thenApply(to -> new Destination(to, null));
+    /** Returns all addresses of a server, in a random order that spreads the clients. */
+    CompletableFuture<List<Destination>> find(ServerAddress server, int port) {
+        if (server.isLiteral() && tls == null) {
+            return CompletableFuture.completedFuture(
+                    List.of(new Destination(new InetSocketAddress(server.host(), port), null)));
         }
         lookups.values().removeIf(CompletableFuture::isDone);
         if (lookups.containsKey(server)) {
             // One lookup per server, so that a name that hangs blocks only one thread, and no other server.
             return CompletableFuture.failedFuture(new IllegalStateException("the previous lookup is still running"));
         }
-        CompletableFuture<InetSocketAddress> address = resolver.resolve(server, port);
-        CompletableFuture<Destination> found = contexts == null
-                ? address.thenApply(to -> new Destination(to, null))
-                : address.thenCompose(to -> runtime.apart(() -> new Destination(to, contexts.grpc())));
+        CompletableFuture<List<Destination>> found =
+                runtime.apart(() -> lookUp(server.host(), port)).thenApply(this::shuffled);
         lookups.put(server, found);
         return found;
+    }
+
+    private List<Destination> lookUp(String host, int port) throws IOException {
+        InetAddress[] addresses = InetAddress.getAllByName(host);
+        SslContext context = tls == null ? null : tls.grpc();
+        return Stream.of(addresses)
+                .distinct()
+                .map(address -> new Destination(new InetSocketAddress(address, port), context))
+                .toList();
+    }
+
+    private List<Destination> shuffled(List<Destination> destinations) {
+        List<Destination> mixed = new ArrayList<>();
+        for (Destination each : destinations) {
+            mixed.add((int) (runtime.loop().random() * (mixed.size() + 1)), each);
+        }
+        return mixed;
     }
 }

@@ -27,6 +27,7 @@ import io.registry.proto.payload.ServerPush;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -285,8 +286,14 @@ public final class GrpcClient {
             return;
         }
         attempting = true;
+        search(server, serversAtOnce(), checks::check);
+    }
+
+    /** Begins an attempt with the server at the cursor. */
+    private void search(
+            ServerAddress server, int serversMax, Function<ServerAddress, CompletableFuture<Checked>> check) {
         int number = ++attempt;
-        Hedge<Checked> hedge = new Hedge<>(loop, walk, serversAtOnce(), checks::check);
+        Hedge<ServerAddress, Checked> hedge = new Hedge<>(loop, walk::next, serversMax, check);
         failAfter(loop.timeouts().connection(), server, "no connection");
         search = hedge.start(server);
         Outcome.of(search, (checked, failure) -> {
@@ -294,6 +301,7 @@ public final class GrpcClient {
                 return;
             }
             if (failure == null) {
+                walk.moveTo(checked.connection().server());
                 setUp(checked);
             } else {
                 failures += hedge.asked() - 1;
@@ -379,6 +387,13 @@ public final class GrpcClient {
     }
 
     private void failed(ServerAddress server, String cause) {
+        Checked refused = candidate == null ? null : search.join();
+        if (refused != null && !refused.others().isEmpty()) {
+            log.debug("cannot set up, trying the other addresses: server={} cause={}", server, cause);
+            abandonAttempt();
+            search(server, 1, same -> checks.checkOthers(refused));
+            return;
+        }
         if (moving) {
             log.debug("cannot move, keeping the connection: server={} cause={}", server, cause);
             abandonMove();

@@ -1,8 +1,10 @@
 package io.registry.client.grpc;
 
+import io.registry.client.grpc.Destinations.Destination;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Outcome;
+import io.registry.client.server.AddressRound;
 import io.registry.client.server.ServerAddress;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.Requests;
@@ -10,8 +12,11 @@ import io.registry.proto.codec.ServerDecoder;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.payload.ServerAnswer;
 import io.registry.proto.payload.ServerCheckRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +31,9 @@ final class ServerChecks {
      * A connection that is ready for its set-up.
      *
      * @param negotiates whether the server acknowledges a set-up
+     * @param others the server's addresses that have not failed, for the case that this one fails the set-up
      */
-    record Checked(GrpcConnection connection, boolean negotiates) {}
+    record Checked(GrpcConnection connection, boolean negotiates, List<Destination> others) {}
 
     /** A failed check; the message is the cause. */
     static final class Failure extends Exception {
@@ -56,21 +62,51 @@ final class ServerChecks {
         this.counters = counters;
     }
 
-    /** Fails only with a {@link Failure}. A failure or a cancellation closes the connection. */
+    /**
+     * Checks a server's addresses until one passes. Fails only with a {@link Failure}. A failure or a cancellation closes
+     * the connections.
+     */
     CompletableFuture<Checked> check(ServerAddress server) {
         CompletableFuture<Checked> result = new CompletableFuture<>();
         step(server, result, () -> find(server, result));
         return result;
     }
 
+    /** Goes on with the other addresses of a server whose set-up has failed; see {@link #check}. */
+    CompletableFuture<Checked> checkOthers(Checked failed) {
+        return checkAll(failed.connection().server(), failed.others());
+    }
+
     private void find(ServerAddress server, CompletableFuture<Checked> result) {
-        Outcome.of(destinations.find(server, server.port() + config.portOffset()), (destination, failure) -> {
+        Outcome.of(destinations.find(server, server.port() + config.portOffset()), (found, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(new Failure(server, failure.toString()));
             } else if (!result.isDone()) {
-                step(server, result, () -> open(server, destination, result));
+                CompletableFuture<Checked> round = checkAll(server, found);
+                Outcome.givesUp(result, round);
+                Outcome.of(round, (checked, cause) -> Outcome.complete(result, checked, cause));
             }
         });
+    }
+
+    private CompletableFuture<Checked> checkAll(ServerAddress server, List<Destination> all) {
+        List<Destination> possible = new ArrayList<>(all);
+        AddressRound<Destination, Checked> round =
+                new AddressRound<>(runtime.loop(), all, true, failure -> true, destination -> {
+                    CompletableFuture<Checked> result = new CompletableFuture<>();
+                    step(server, result, () -> open(server, destination, possible, result));
+                    return result;
+                });
+        return Outcome.mapFailure(
+                round.start(),
+                failure -> failure == null
+                        ? null
+                        : new Failure(
+                                server,
+                                round.failures().stream()
+                                        .map(Throwable::getMessage)
+                                        .distinct()
+                                        .collect(Collectors.joining("; "))));
     }
 
     /** Any exception or error fails the check. */
@@ -84,7 +120,12 @@ final class ServerChecks {
         }
     }
 
-    private void open(ServerAddress server, Destinations.Destination destination, CompletableFuture<Checked> result) {
+    /** Takes the destination out of {@code possible} when its check ends. */
+    private void open(
+            ServerAddress server,
+            Destination destination,
+            List<Destination> possible,
+            CompletableFuture<Checked> result) {
         GrpcConnection connection =
                 GrpcConnection.open(runtime, server, destination, config.messageBytesMax(), listener, counters);
         Outcome.of(result, (checked, failure) -> {
@@ -95,9 +136,10 @@ final class ServerChecks {
         CompletableFuture<Envelope> call = connection.call(
                 Requests.encode(new ServerCheckRequest(), Map.of(), config.clientIp()), GrpcClient.CHECK_MAX);
         Outcome.of(call, (answer, failure) -> {
+            possible.remove(destination);
             try {
                 if (failure == null) {
-                    result.complete(read(connection, answer));
+                    result.complete(read(connection, answer, List.copyOf(possible)));
                 } else {
                     result.completeExceptionally(new Failure(server, failure.getMessage()));
                 }
@@ -107,7 +149,7 @@ final class ServerChecks {
         });
     }
 
-    private static Checked read(GrpcConnection connection, Envelope answer) throws Failure {
+    private static Checked read(GrpcConnection connection, Envelope answer, List<Destination> others) throws Failure {
         ServerAnswer.Check check;
         try {
             check = ServerDecoder.check(answer);
@@ -121,6 +163,6 @@ final class ServerChecks {
                             + check.ack().message());
         }
         connection.identify(check.connectionId());
-        return new Checked(connection, check.supportAbilityNegotiation());
+        return new Checked(connection, check.supportAbilityNegotiation(), others);
     }
 }

@@ -70,18 +70,18 @@ public final class EndpointList {
         }
         TlsContexts contexts = tls;
         HttpCall call = new HttpCall("GET", url, null, MAX, contexts == null ? null : contexts::http);
-        CompletableFuture<HttpAnswer> asked = runtime.network().call(call);
+        CompletableFuture<HostCalls.Served> asked = new HostCalls(runtime).call(url, call, HostCalls.Repeat.HEDGED);
         ClientLoop.Timer timer = runtime.loop().after(ANSWER_MAX, () -> asked.cancel(false));
-        Outcome.of(asked, (answer, failure) -> {
+        Outcome.of(asked, (served, failure) -> {
             timer.cancel();
             // Reschedule first, so that a failure below does not stop the polling.
             runtime.loop().after(servers.all().isEmpty() ? RETRY : INTERVAL, this::start);
             if (failure != null) {
-                failed(failure.toString());
-            } else if (!answer.succeeded()) {
-                failed("status " + answer.status());
+                failed(HostCalls.describe(failure));
+            } else if (!served.answer().succeeded()) {
+                failed("status " + served.answer().status());
             } else {
-                read(answer);
+                read(served.answer());
             }
             if (servers.all().isEmpty()) {
                 noServers.run();

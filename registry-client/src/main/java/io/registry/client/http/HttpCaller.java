@@ -1,9 +1,10 @@
 package io.registry.client.http;
 
+import io.registry.client.http.HostCalls.Repeat;
+import io.registry.client.http.HostCalls.Served;
 import io.registry.client.runtime.ClientCounters;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.ClientRuntime;
-import io.registry.client.runtime.Network;
 import io.registry.client.runtime.Network.HttpAnswer;
 import io.registry.client.runtime.Network.HttpCall;
 import io.registry.client.runtime.Outcome;
@@ -13,7 +14,6 @@ import io.registry.client.server.ServerAddress;
 import io.registry.client.server.ServerList;
 import io.registry.client.tls.TlsContexts;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends HTTP calls one at a time. A call starts with the server that last responded and fails over to the others; a
  * single server is retried a limited number of times. Only a missing response or status 502 to 504 causes failover.
+ * One attempt covers the addresses of a server's name; see {@link HostCalls}.
  *
  * <p>A login is hedged (see {@link Hedge}), and so is a read until a server responds. Later reads are not, because that
  * would multiply the load on slow servers. Writes never are: a late copy could undo the next write.
@@ -67,7 +68,7 @@ public final class HttpCaller {
     private record Response(ServerAddress server, HttpAnswer answer) {}
 
     private final ClientLoop loop;
-    private final Network network;
+    private final HostCalls hosts;
     private final ServerList servers;
     private final ServerList.Walk walk;
     private final Duration max;
@@ -115,7 +116,7 @@ public final class HttpCaller {
             ClientCounters counters,
             @Nullable TlsContexts tls) {
         this.loop = runtime.loop();
-        this.network = runtime.network();
+        this.hosts = new HostCalls(runtime);
         this.servers = servers;
         this.walk = servers.walk();
         this.source = new ListSource(loop, SILENCE_MAX);
@@ -221,7 +222,8 @@ public final class HttpCaller {
         }
         boolean hedged = call.login || (call.method.equals("GET") && !server.equals(responding));
         int serversMax = hedged ? Math.min(left, servers.all().size()) : 1;
-        Hedge<Response> hedge = new Hedge<>(loop, walk, serversMax, to -> ask(to, call));
+        Repeat repeat = hedged ? Repeat.HEDGED : call.method.equals("GET") ? Repeat.AFTER_FAILURE : Repeat.IF_UNSENT;
+        Hedge<ServerAddress, Response> hedge = new Hedge<>(loop, walk::next, serversMax, to -> ask(to, call, repeat));
         Outcome.of(hedge.start(server), (response, failure) -> {
             if (failure != null) {
                 responding = null;
@@ -229,6 +231,7 @@ public final class HttpCaller {
                 attempt(call, left - hedge.asked(), failure);
                 return;
             }
+            walk.moveTo(response.server);
             responding = response.server;
             source = source(response.server, response.answer);
             end(() -> call.result.complete(response.answer));
@@ -236,47 +239,41 @@ public final class HttpCaller {
     }
 
     /** Sends a call to one server. Fails if another server should be tried. */
-    private CompletableFuture<Response> ask(ServerAddress server, QueuedCall call) {
+    private CompletableFuture<Response> ask(ServerAddress server, QueuedCall call, Repeat repeat) {
         long startNanos = loop.nowNanos();
         CompletableFuture<Response> result = new CompletableFuture<>();
-        CompletableFuture<HttpAnswer> sent = send(server, call);
+        CompletableFuture<Served> sent = hosts.call(server.toString(), request(server, call), repeat);
         Outcome.givesUp(result, sent);
         ClientLoop.Timer timer = loop.after(ATTEMPT_MAX, () -> sent.cancel(false));
-        Outcome.of(sent, (answer, failure) -> {
+        Outcome.of(sent, (served, failure) -> {
             timer.cancel();
-            if (failure != null) {
-                counters.unanswered();
+            if (failure != null || served.moved()) {
                 resetProbation(server);
+            }
+            if (failure == null) {
+                counters.answered(loop.nowNanos() - startNanos);
+                result.complete(new Response(server, served.answer()));
+            } else if (failure instanceof HostCalls.Unavailable) {
+                counters.answered(loop.nowNanos() - startNanos);
+                result.completeExceptionally(new IOException(server + " answered with " + failure.getMessage()));
+            } else {
+                counters.unanswered();
                 result.completeExceptionally(new IOException(server + ": " + failure, failure));
-                return;
             }
-            counters.answered(loop.nowNanos() - startNanos);
-            if (answer.status() < HttpURLConnection.HTTP_BAD_GATEWAY
-                    || answer.status() > HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
-                result.complete(new Response(server, answer));
-                return;
-            }
-            resetProbation(server);
-            result.completeExceptionally(
-                    new IOException(server + " answered with status " + answer.status() + ": " + answer.text()));
         });
         return result;
     }
 
-    /** Turns any exception or error into a failed future, so that the queue cannot stall. */
-    private CompletableFuture<HttpAnswer> send(ServerAddress server, QueuedCall call) {
-        try {
-            TlsContexts contexts = tls;
-            return network.call(new HttpCall(
-                    call.method,
-                    server.url() + call.pathAndQuery,
-                    call.form,
-                    max,
-                    contexts == null ? null : contexts::http,
-                    call.bearer));
-        } catch (RuntimeException | Error e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    private HttpCall request(ServerAddress server, QueuedCall call) {
+        TlsContexts contexts = tls;
+        return new HttpCall(
+                call.method,
+                server.url() + call.pathAndQuery,
+                call.form,
+                max,
+                contexts == null ? null : contexts::http,
+                call.bearer,
+                null);
     }
 
     /** Completes a call and starts the next, even if the completion throws. */

@@ -3,9 +3,11 @@ package io.registry.client.runtime;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocketFactory;
@@ -25,6 +27,7 @@ public interface Network {
      * @param max the connect timeout and the read timeout
      * @param tls supplies sockets for {@code https}; null for the JVM's defaults
      * @param bearer the token for the header {@code Authorization}, or null
+     * @param address which of the {@link Network#addresses} to call; null to leave the choice to the network
      */
     record HttpCall(
             String method,
@@ -32,7 +35,8 @@ public interface Network {
             @Nullable String form,
             Duration max,
             @Nullable Callable<SSLSocketFactory> tls,
-            @Nullable String bearer) {
+            @Nullable String bearer,
+            @Nullable InetAddress address) {
 
         /** A request without a token. */
         public HttpCall(
@@ -41,7 +45,12 @@ public interface Network {
                 @Nullable String form,
                 Duration max,
                 @Nullable Callable<SSLSocketFactory> tls) {
-            this(method, url, form, max, tls, null);
+            this(method, url, form, max, tls, null, null);
+        }
+
+        /** Returns this request for one address of its host. It still carries the host's name. */
+        public HttpCall at(InetAddress chosen) {
+            return new HttpCall(method, url, form, max, tls, bearer, chosen);
         }
     }
 
@@ -72,6 +81,14 @@ public interface Network {
      */
     ManagedChannel channel(InetSocketAddress address, @Nullable SslContext tls, String authority);
 
-    /** Sends an HTTP request. Fails if no response arrives. Cancelling the result aborts the request. */
+    /** Returns the addresses of a URL's host; none if the caller has no choice, as behind a proxy. */
+    default CompletableFuture<List<InetAddress>> addresses(String url) {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Sends an HTTP request. Fails if no response arrives, and with a {@link java.net.ConnectException} only if nothing
+     * was sent. Cancelling the result aborts the request.
+     */
     CompletableFuture<HttpAnswer> call(HttpCall call);
 }

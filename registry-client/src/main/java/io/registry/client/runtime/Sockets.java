@@ -8,25 +8,37 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.registry.api.text.Hosts;
 import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.http.HttpHeaders;
+import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The production network. gRPC channels run on the client loop. HTTP uses {@code HttpURLConnection}, which needs no
  * background thread as long as keep-alive is off.
  */
 final class Sockets implements Network {
+
+    private static final Logger log = LoggerFactory.getLogger(Sockets.class);
 
     private static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 
@@ -37,6 +49,7 @@ final class Sockets implements Network {
 
     private final NettyLoop loop;
     private final ClientRuntime runtime;
+    private final AtomicBoolean proxyLogged = new AtomicBoolean();
 
     Sockets(NettyLoop loop, ClientRuntime runtime) {
         this.loop = loop;
@@ -69,6 +82,26 @@ final class Sockets implements Network {
     }
 
     @Override
+    public CompletableFuture<List<InetAddress>> addresses(String url) {
+        return runtime.apart(() -> {
+            URI uri = URI.create(url);
+            // Only the proxy may be able to resolve the name.
+            return proxyFor(uri) != null
+                    ? List.of()
+                    : Stream.of(InetAddress.getAllByName(uri.toURL().getHost()))
+                            .distinct()
+                            .toList();
+        });
+    }
+
+    /** Returns the proxy that the JVM's settings choose, or null. */
+    private static @Nullable Proxy proxyFor(URI uri) {
+        ProxySelector selector = ProxySelector.getDefault();
+        List<Proxy> proxies = selector == null ? List.of() : selector.select(uri);
+        return proxies.isEmpty() || proxies.get(0).type() == Proxy.Type.DIRECT ? null : proxies.get(0);
+    }
+
+    @Override
     public CompletableFuture<HttpAnswer> call(HttpCall call) {
         AtomicReference<HttpURLConnection> open = new AtomicReference<>();
         CompletableFuture<HttpAnswer> result = runtime.apart(() -> exchange(call, open));
@@ -82,15 +115,21 @@ final class Sockets implements Network {
         return result;
     }
 
-    private static HttpAnswer exchange(HttpCall call, AtomicReference<HttpURLConnection> open) throws Exception {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(call.url()).toURL().openConnection();
+    private HttpAnswer exchange(HttpCall call, AtomicReference<HttpURLConnection> open) throws Exception {
+        URI uri = URI.create(call.url());
+        Proxy proxy = proxyFor(uri);
+        if (proxy != null && !proxyLogged.getAndSet(true)) {
+            log.info(
+                    "HTTP calls go through a proxy, unless http.nonProxyHosts lists their host: server={} proxy={}",
+                    uri.getAuthority(),
+                    proxy);
+        }
+        Callable<SSLSocketFactory> tls = call.tls();
+        HttpURLConnection connection = HttpConnections.open(
+                uri.toURL(), call.address(), tls != null && uri.getScheme().equals("https") ? tls.call() : null);
         open.set(connection);
+        boolean connected = false;
         try {
-            Callable<SSLSocketFactory> tls = call.tls();
-            if (tls != null && connection instanceof HttpsURLConnection encrypted) {
-                encrypted.setSSLSocketFactory(tls.call());
-            }
             connection.setRequestMethod(call.method());
             connection.setConnectTimeout(
                     (int) Math.min(HTTP_CONNECT_MAX.toMillis(), call.max().toMillis()));
@@ -103,13 +142,18 @@ final class Sockets implements Network {
             if (call.bearer() != null) {
                 connection.setRequestProperty("Authorization", "Bearer " + call.bearer());
             }
-            String form = call.form();
-            if (form != null) {
-                byte[] bytes = form.getBytes(StandardCharsets.UTF_8);
+            boolean writes = !call.method().equals("GET");
+            byte[] form = Objects.requireNonNullElse(call.form(), "").getBytes(StandardCharsets.UTF_8);
+            if (writes) {
+                // Also without a form: unless it streams a request, the JDK sends it again when the server hangs up.
                 connection.setDoOutput(true);
-                connection.setFixedLengthStreamingMode(bytes.length);
+                connection.setFixedLengthStreamingMode(form.length);
                 connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded;charset=UTF-8");
-                connection.getOutputStream().write(bytes);
+            }
+            connection.connect();
+            connected = true;
+            if (writes) {
+                connection.getOutputStream().write(form);
             }
             int status = connection.getResponseCode();
             InputStream stream = status < 400 ? connection.getInputStream() : connection.getErrorStream();
@@ -117,8 +161,21 @@ final class Sockets implements Network {
                 String process = connection.getHeaderField(HttpHeaders.PROCESS);
                 return new HttpAnswer(status, process == null ? "" : process, in.readNBytes(BODY_BYTES_MAX));
             }
+        } catch (IOException e) {
+            throw failure(e, connected, proxy);
         } finally {
             connection.disconnect();
         }
+    }
+
+    /** The JDK's own type does not tell what was sent: it may connect again after a request. */
+    private static IOException failure(IOException cause, boolean connected, @Nullable Proxy proxy) {
+        if (proxy == null && connected != (cause instanceof ConnectException)) {
+            return cause;
+        }
+        String message = proxy == null ? cause.toString() : "through the proxy " + proxy + ": " + cause;
+        IOException failure = connected ? new IOException(message) : new ConnectException(message);
+        failure.initCause(cause);
+        return failure;
     }
 }

@@ -7,26 +7,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A hedged request: while a server stays silent, the next one is asked as well. The first success cancels the other
- * attempts and leaves the cursor at its server. The request fails once no attempt is running, with the cursor at the
- * last server asked.
+ * attempts. The request fails once no attempt is running.
  *
  * <p>Several servers may execute the request, so it must change nothing.
  *
  * <p><b>Threading</b>: for the client loop.
+ *
+ * @param <S> a server, or one of its addresses
+ * @param <T> the response
  */
-public final class Hedge<T> {
+public final class Hedge<S, T> {
 
     /** Far above a healthy server's response time, and a small part of a call's timeout. */
     private static final Duration DELAY = Duration.ofMillis(500);
 
     private final ClientLoop loop;
-    private final ServerList.Walk walk;
+    private final Supplier<@Nullable S> following;
     private final int serversMax;
-    private final Function<ServerAddress, CompletableFuture<T>> attempt;
+    private final Function<S, CompletableFuture<T>> attempt;
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final List<CompletableFuture<T>> running = new ArrayList<>();
     private ClientLoop.Timer timer = () -> {};
@@ -35,22 +38,23 @@ public final class Hedge<T> {
     /**
      * Creates a request.
      *
+     * @param following supplies each server after the first
      * @param serversMax how many servers to ask at most; 1 for no hedging
      * @param attempt asks one server. It must not throw, and must release its resources when its result is cancelled
      */
     public Hedge(
             ClientLoop loop,
-            ServerList.Walk walk,
+            Supplier<@Nullable S> following,
             int serversMax,
-            Function<ServerAddress, CompletableFuture<T>> attempt) {
+            Function<S, CompletableFuture<T>> attempt) {
         this.loop = loop;
-        this.walk = walk;
+        this.following = following;
         this.serversMax = serversMax;
         this.attempt = attempt;
     }
 
-    /** Begins with the server at the cursor. Cancelling the result cancels all attempts. */
-    public CompletableFuture<T> start(ServerAddress first) {
+    /** Begins the request. Cancelling the result cancels all attempts. */
+    public CompletableFuture<T> start(S first) {
         Outcome.of(result, (value, failure) -> stop());
         ask(first);
         return result;
@@ -61,7 +65,7 @@ public final class Hedge<T> {
         return asked;
     }
 
-    private void ask(ServerAddress server) {
+    private void ask(S server) {
         asked++;
         CompletableFuture<T> own = attempt.apply(server);
         running.add(own);
@@ -70,24 +74,22 @@ public final class Hedge<T> {
         }
         Outcome.of(own, (value, failure) -> {
             if (running.removeIf(each -> each == own)) {
-                ended(server, value, failure);
+                ended(value, failure);
             }
         });
     }
 
     private void askNext() {
         timer.cancel();
-        walk.next();
-        ServerAddress next = walk.current();
+        S next = following.get();
         if (next != null) {
             ask(next);
         }
     }
 
-    private void ended(ServerAddress server, T value, @Nullable Throwable failure) {
+    private void ended(T value, @Nullable Throwable failure) {
         if (failure == null) {
             stop();
-            walk.moveTo(server);
             result.complete(value);
         } else if (running.isEmpty()) {
             result.completeExceptionally(failure);

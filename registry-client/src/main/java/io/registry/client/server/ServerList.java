@@ -82,11 +82,13 @@ public final class ServerList {
             return now.get(place(now.size()));
         }
 
-        public void next() {
+        /** Advances, and returns {@link #current}. */
+        public @Nullable ServerAddress next() {
             int size = servers.size();
             if (size > 0) {
                 at = (place(size) + 1) % size;
             }
+            return current();
         }
 
         /** Moves to a server, unless it is no longer in the list. */

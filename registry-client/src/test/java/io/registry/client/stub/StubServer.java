@@ -42,12 +42,13 @@ public final class StubServer implements AutoCloseable {
     private final List<ServerCall<Envelope, OutboundEnvelope>> streams = new CopyOnWriteArrayList<>();
     private volatile boolean negotiating = true;
     private volatile boolean sendingAway;
+    private volatile boolean refusingSetups;
     private volatile Map<String, Boolean> abilities = Map.of("fuzzyWatch", true);
     private volatile Function<Envelope, @Nullable OutboundEnvelope> script = request -> null;
 
-    private StubServer() {
+    private StubServer(InetSocketAddress address) {
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            server = NettyServerBuilder.forAddress(address)
                     .addService(ServerServiceDefinition.builder(Methods.UNARY_SERVICE)
                             .addMethod(Methods.SERVER_UNARY, new Unary())
                             .build())
@@ -63,7 +64,17 @@ public final class StubServer implements AutoCloseable {
 
     /** Starts a server that answers everything with success. */
     public static StubServer start() {
-        return new StubServer();
+        return new StubServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    /** Starts such a server at an address of the test's choice. */
+    public static StubServer start(String ip, int port) {
+        return new StubServer(new InetSocketAddress(ip, port));
+    }
+
+    /** Makes the server pass checks, but end each stream at its set-up. */
+    public void refuseSetups() {
+        refusingSetups = true;
     }
 
     /** Returns the port of gRPC; a client's offset has to be 0. */
@@ -236,6 +247,10 @@ public final class StubServer implements AutoCloseable {
                     received.add(message);
                     if (message.type().equals("ConnectionSetupRequest")) {
                         synchronized (call) {
+                            if (refusingSetups) {
+                                call.close(Status.RESOURCE_EXHAUSTED, new Metadata());
+                                return;
+                            }
                             streams.add(call);
                             if (negotiating) {
                                 call.sendMessage(new Pushes("", "node", 1).setupAck(abilities));
