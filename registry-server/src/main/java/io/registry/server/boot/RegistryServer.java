@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.server.cli.Commands;
+import io.registry.server.remote.Endpoint;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.SpringSettings;
 import java.io.IOException;
@@ -78,6 +79,7 @@ public class RegistryServer {
 
     /** Runs the command that the arguments name, or else a node with settings of the form {@code --name=value}. */
     public static void main(String[] args) {
+        Endpoint.allowHostHeader();
         if (Commands.isMeant(args)) {
             if (List.of(args).contains("force-new-cluster")) {
                 // Ratis reads the files, and would log each step.

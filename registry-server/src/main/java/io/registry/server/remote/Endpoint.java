@@ -1,12 +1,8 @@
 package io.registry.server.remote;
 
-import io.registry.api.text.Hosts;
-import io.registry.server.core.member.HostPort;
-import io.registry.server.core.member.MemberAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -14,9 +10,11 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -24,8 +22,8 @@ import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of a server or cluster, and the bounds of each call. Calls stay with one address until it fails. A read
- * then goes to the next; a write does so only if it was never sent.
+ * The addresses of a server or cluster, and the bounds of each call. A name stands for all its addresses. Calls stay
+ * with one address until it fails. A read then goes to the next; a write does so only if it was never sent.
  *
  * <p><b>Threading</b>: thread-safe; calls block.
  */
@@ -47,8 +45,7 @@ public final class Endpoint {
             byte[] body,
             @Nullable Download download) {}
 
-    private final HttpClient http;
-    private final List<URI> bases;
+    private final List<Host> hosts;
     private final Duration timeout;
     private final int bodyBytesMax;
     private final AtomicInteger current = new AtomicInteger();
@@ -64,8 +61,7 @@ public final class Endpoint {
         if (http.followRedirects() != HttpClient.Redirect.NEVER) {
             throw new IllegalArgumentException("redirects: " + http.followRedirects() + " (expected: NEVER)");
         }
-        this.http = http;
-        this.bases = List.copyOf(bases);
+        this.hosts = bases.stream().map(base -> new Host(http, base)).toList();
         this.timeout = timeout;
         this.bodyBytesMax = bodyBytesMax;
     }
@@ -79,73 +75,75 @@ public final class Endpoint {
                 : builder.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
     }
 
+    /** Lets calls name their host at any of its addresses. The JDK reads this once, before its first HTTP client. */
+    public static void allowHostHeader() {
+        String name = "jdk.httpclient.allowRestrictedHeaders";
+        String others = System.getProperty(name);
+        System.setProperty(name, others == null ? "host" : others + ",host");
+    }
+
     /** Returns the address that the next call goes to. */
     String address() {
-        return bases.get(current.get()).getAuthority();
+        return hosts.get(current.get()).base().getAuthority();
     }
 
     /** Tries each address at most once. If all fail, an error response says more than silence, and is returned. */
     Answer send(Call call, String authorization, boolean streams) throws RemoteException, InterruptedException {
-        List<String> silent = new ArrayList<>();
+        Set<String> silent = new LinkedHashSet<>();
         Answer failed = null;
         int first = current.get();
-        for (int tried = 0; tried < bases.size(); tried++) {
-            int index = (first + tried) % bases.size();
-            URI base = bases.get(index);
-            BoundedBody bounded = new BoundedBody(bodyBytesMax, timeout);
-            boolean sent = true;
-            try {
-                HttpRequest.Builder request =
-                        call.request(callable(base)).timeout(Objects.requireNonNullElse(call.timeout(), timeout));
-                if (!authorization.isEmpty()) {
-                    request.header("Authorization", authorization);
+        for (int tried = 0; tried < hosts.size(); tried++) {
+            int index = (first + tried) % hosts.size();
+            Host host = hosts.get(index);
+            URI base = host.base();
+            boolean inDoubt = false;
+            for (Iterator<Host.Route> routes = host.routes().iterator(); routes.hasNext() && !inDoubt; ) {
+                Host.Route route = routes.next();
+                BoundedBody bounded = new BoundedBody(bodyBytesMax, timeout);
+                boolean sent = true;
+                try {
+                    HttpRequest.Builder request =
+                            route.request(call).timeout(Objects.requireNonNullElse(call.timeout(), timeout));
+                    if (!authorization.isEmpty()) {
+                        request.header("Authorization", authorization);
+                    }
+                    Answer answer = streams
+                            ? open(route.http(), base.getAuthority(), request.build())
+                            : read(route.http(), base.getAuthority(), request.build(), bounded);
+                    if (answer.status() < 500) {
+                        return answer;
+                    }
+                    failed = answer;
+                } catch (IOException | IllegalArgumentException e) {
+                    // The JDK's client throws the latter for some malformed headers.
+                    Throwable failure = bounded.failureOr(e);
+                    if (failure instanceof BoundedBody.TooLong) {
+                        throw new RemoteException(
+                                RemoteException.TOO_LONG,
+                                base.getAuthority() + " answered " + call + " with more than " + bodyBytesMax
+                                        + " bytes");
+                    }
+                    sent = !(e instanceof ConnectException
+                            || e instanceof UnknownHostException
+                            || e instanceof HttpConnectTimeoutException
+                            || e instanceof SSLHandshakeException);
+                    silent.add(base.getAuthority() + ": " + Reasons.ofSilence(failure)
+                            + (!base.getAuthority().matches(".*:\\d+")
+                                    ? "; without a port, it is that of " + base.getScheme() + ", not 8848"
+                                    : ""));
                 }
-                Answer answer = streams
-                        ? open(base.getAuthority(), request.build())
-                        : read(base.getAuthority(), request.build(), bounded);
-                if (answer.status() < 500) {
-                    return answer;
-                }
-                failed = answer;
-            } catch (IOException | IllegalArgumentException e) {
-                // The JDK's client throws the latter for some malformed headers.
-                Throwable failure = bounded.failureOr(e);
-                if (failure instanceof BoundedBody.TooLong) {
-                    throw new RemoteException(
-                            RemoteException.TOO_LONG,
-                            base.getAuthority() + " answered " + call + " with more than " + bodyBytesMax + " bytes");
-                }
-                sent = !(e instanceof ConnectException
-                        || e instanceof UnknownHostException
-                        || e instanceof HttpConnectTimeoutException
-                        || e instanceof SSLHandshakeException);
-                silent.add(base.getAuthority() + ": " + Reasons.ofSilence(failure)
-                        + (!base.getAuthority().matches(".*:\\d+")
-                                ? "; without a port, it is that of " + base.getScheme() + ", not 8848"
-                                : ""));
+                route.failed();
+                inDoubt = sent && !call.repeatable();
             }
-            current.compareAndSet(index, (index + 1) % bases.size());
-            if (sent && !call.repeatable()) {
+            current.compareAndSet(index, (index + 1) % hosts.size());
+            if (inDoubt) {
                 return orSilence(failed, silent, true);
             }
         }
         return orSilence(failed, silent, false);
     }
 
-    /** The JDK's client calls no name with an underscore, so such a server is called at its IP address. */
-    private static URI callable(URI base) throws IOException {
-        if (base.getHost() != null) {
-            return base;
-        }
-        if (base.getScheme().equals("https")) {
-            throw new SSLHandshakeException("TLS needs a host name without underscores");
-        }
-        HostPort named = HostPort.of(MemberAddress.read(base.getAuthority(), 80));
-        String ip = InetAddress.getByName(named.host()).getHostAddress();
-        return URI.create("http://" + new HostPort(Hosts.bracketed(ip), named.port()) + base.getRawPath());
-    }
-
-    private static Answer orSilence(@Nullable Answer failed, List<String> silent, boolean inDoubt)
+    private static Answer orSilence(@Nullable Answer failed, Set<String> silent, boolean inDoubt)
             throws RemoteException {
         if (failed == null) {
             throw new RemoteException(
@@ -154,13 +152,14 @@ public final class Endpoint {
         return failed;
     }
 
-    private Answer read(String address, HttpRequest request, BoundedBody bounded)
+    private static Answer read(HttpClient http, String address, HttpRequest request, BoundedBody bounded)
             throws IOException, InterruptedException {
         HttpResponse<byte[]> response = http.send(request, head -> bounded);
         return new Answer(address, response.statusCode(), response.body(), null);
     }
 
-    private Answer open(String address, HttpRequest request) throws IOException, InterruptedException {
+    private static Answer open(HttpClient http, String address, HttpRequest request)
+            throws IOException, InterruptedException {
         HttpResponse<InputStream> response = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
 
         if (response.statusCode() == 200) {

@@ -70,14 +70,16 @@ class ArchitectureTest {
 
     /**
      * The ids of a node and of a namespace, which are made once and kept; the id derived from the name of a cluster,
-     * which only looks random; what makes each connection between members unique; passwords and keys.
+     * which only looks random; what makes each connection between members unique; passwords and keys; a signature
+     * that TLS prescribes.
      */
     private static final Set<String> ROLL_DICE = Set.of(
             SERVER + "storage.NodeIdentity",
             SERVER + "api.admin.NamespaceRoutes",
             SERVER + "raft.RaftMember",
             SERVER + "net.PeerSecret",
-            SERVER + "auth.Secrets");
+            SERVER + "auth.Secrets",
+            SERVER + "remote.NamedTls");
 
     /** Commands of the command line, which have no log; what is shown once and must be in no log; audit lines; a fatal error. */
     private static final Set<String> PRINT = Set.of(
