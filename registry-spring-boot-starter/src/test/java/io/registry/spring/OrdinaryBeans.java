@@ -25,6 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,6 +115,7 @@ final class OrdinaryBeans {
             POOLS.clear();
             BORROWED.values().forEach(ExecutorService::shutdownNow);
             BORROWED.clear();
+            RUNNING.stream().filter(Thread.class::isInstance).forEach(each -> ((Thread) each).interrupt());
             RUNNING.clear();
             SENT.clear();
         }
@@ -139,6 +141,18 @@ final class OrdinaryBeans {
 
         void release() {
             pool.shutdown();
+        }
+
+        void subscribe(Object listener) {
+            Outside.RUNNING.add(listener);
+        }
+
+        void unsubscribe(Object listener) {
+            Outside.RUNNING.remove(listener);
+        }
+
+        void note(String event) {
+            Outside.SENT.add(event);
         }
     }
 
@@ -213,6 +227,68 @@ final class OrdinaryBeans {
             try (Writer file = new StringWriter()) {
                 file.write(limit);
             }
+        }
+    }
+
+    static class ReportsItsEnd extends Plain {
+        @Autowired
+        Owner audit;
+
+        @PreDestroy
+        void end() {
+            audit.note("stopped");
+        }
+    }
+
+    static class ReportsItsEndAfterACheck extends Checked {
+        @Autowired
+        Owner audit;
+
+        @PreDestroy
+        void end() {
+            audit.note("stopped");
+        }
+    }
+
+    static class SubscribesWhenReady extends Plain {
+        @Autowired
+        Owner bus;
+
+        @EventListener(ApplicationReadyEvent.class)
+        void open() {
+            bus.subscribe(this);
+        }
+
+        @PreDestroy
+        void end() {
+            bus.unsubscribe(this);
+        }
+
+        @Override
+        public int inEffect() {
+            Outside.assertOneRuns();
+            return limit;
+        }
+    }
+
+    /** It has no destroy callback, and its copy subscribes too. */
+    static class SubscribesInItsConstructor extends Plain implements AutoCloseable {
+        private final Owner bus;
+
+        SubscribesInItsConstructor(Owner bus) {
+            this.bus = bus;
+            bus.subscribe(this);
+        }
+
+        @Override
+        public void close() {
+            bus.unsubscribe(this);
+        }
+
+        @Override
+        public int inEffect() {
+            Outside.assertOneRuns();
+            return limit;
         }
     }
 
@@ -390,6 +466,35 @@ final class OrdinaryBeans {
         public int inEffect() {
             Assert.state(Outside.SENT.size() + queue.size() == accepted, "events are lost");
             return super.inEffect();
+        }
+    }
+
+    static class Sender implements AutoCloseable {
+        private final Client connection = new Client(0);
+
+        void send(String event) {
+            Outside.SENT.add(event + connection.call());
+        }
+
+        @Override
+        public void close() {
+            connection.close();
+        }
+    }
+
+    static class FlushesThroughAnotherBean extends RebuildsItsClient {
+        @Autowired
+        Sender sender;
+
+        @Bean
+        static Sender sender() {
+            return new Sender();
+        }
+
+        @Override
+        void end() {
+            sender.send("the last event");
+            super.end();
         }
     }
 
@@ -786,6 +891,26 @@ final class OrdinaryBeans {
         }
     }
 
+    static class PoolInAnotherBeanAfterACheck extends Checked {
+        @Autowired
+        Owner owner;
+
+        @PreDestroy
+        void end() {
+            owner.release();
+        }
+    }
+
+    static class PoolOfABeanThatItsCopyShares extends Plain implements AutoCloseable {
+        @Autowired
+        Owner owner;
+
+        @Override
+        public void close() {
+            owner.release();
+        }
+    }
+
     /** It has no destroy callback, but closing its copy would do the harm. */
     static class PoolThatItsCopyShares extends Plain implements AutoCloseable {
         private static final ExecutorService POOL = Outside.pool("copy");
@@ -886,8 +1011,20 @@ final class OrdinaryBeans {
         }
     }
 
+    static class DropsItsTasksAndThenWaits extends ShutsItsExecutorDown {
+        @Override
+        void end() {
+            pool.shutdownNow().forEach(task -> ((Future<?>) task).cancel(false));
+            try {
+                Assert.state(pool.awaitTermination(1, TimeUnit.MINUTES), "a task still runs");
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     static class DropsTheTasksOfASpringExecutor extends WithTasks {
-        private volatile ThreadPoolTaskExecutor pool;
+        volatile ThreadPoolTaskExecutor pool;
 
         @PostConstruct
         void open() {
@@ -905,6 +1042,56 @@ final class OrdinaryBeans {
         @Override
         ExecutorService pool() {
             return pool.getThreadPoolExecutor();
+        }
+    }
+
+    static class LetsASpringExecutorFinish extends DropsTheTasksOfASpringExecutor {
+        @Override
+        void open() {
+            super.open();
+            pool.setWaitForTasksToCompleteOnShutdown(true);
+        }
+    }
+
+    /** Its thread looks at the flag only after a round, which outlasts a change. */
+    static class StopsItsThreadByAFlag extends Plain {
+        private volatile boolean running;
+        private volatile int batch;
+        volatile Thread worker;
+
+        @PostConstruct
+        void open() {
+            batch = limit;
+            running = true;
+            worker = new Thread(() -> {
+                while (running && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.park();
+                }
+            });
+            worker.setDaemon(true);
+            Outside.RUNNING.add(worker);
+            worker.start();
+        }
+
+        @PreDestroy
+        void end() throws InterruptedException {
+            running = false;
+        }
+
+        @Override
+        public int inEffect() {
+            Outside.RUNNING.removeIf(each -> !((Thread) each).isAlive());
+            Outside.assertOneRuns();
+            return batch;
+        }
+    }
+
+    static class JoinsItsThread extends StopsItsThreadByAFlag {
+        @Override
+        void end() throws InterruptedException {
+            super.end();
+            worker.interrupt();
+            worker.join();
         }
     }
 
@@ -978,6 +1165,29 @@ final class OrdinaryBeans {
         }
     }
 
+    /** Like the pool of Jedis, it leaves alone what it has lent. */
+    static class ClientPool extends Client {
+        ClientPool(int limit) {
+            super(limit);
+        }
+
+        public Client getResource() {
+            return new Client(call());
+        }
+    }
+
+    static class RebuildsItsPoolOfClients extends WithClient {
+        @PostConstruct
+        void open() {
+            client = new ClientPool(limit);
+        }
+
+        @PreDestroy
+        void end() {
+            client.close();
+        }
+    }
+
     // Scoped beans, whose old instance is destroyed.
 
     @RefreshScope
@@ -1007,6 +1217,40 @@ final class OrdinaryBeans {
     static class ScopedConnectionPool extends RebuildsItsConnectionPool {
         public Reader getConnection() {
             return super.pool.getConnection();
+        }
+    }
+
+    /** Only its definition says how it is destroyed. */
+    static class ScopedPoolWithADestroyMethod {
+        static class Pool extends Plain {
+            private final ConnectionPool pool = new ConnectionPool(0);
+
+            public Reader getConnection() {
+                return pool.getConnection();
+            }
+
+            public void dispose() {
+                pool.close();
+            }
+
+            @Override
+            public void beginWork() {
+                Outside.RUNNING.add(getConnection());
+            }
+
+            @Override
+            public int inEffect() throws IOException {
+                for (Object connection : Outside.RUNNING) {
+                    Assert.state(((Reader) connection).ready(), "the connection is not ready");
+                }
+                return limit;
+            }
+        }
+
+        @Bean(destroyMethod = "dispose")
+        @RefreshScope
+        Pool pool() {
+            return new Pool();
         }
     }
 }

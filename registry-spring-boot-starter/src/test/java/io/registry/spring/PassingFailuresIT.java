@@ -41,6 +41,7 @@ class PassingFailuresIT extends WithImports {
         volatile int user;
         volatile int quota;
         volatile String login = "none";
+        final AtomicInteger logouts = new AtomicInteger();
 
         Account(Partner partner) {
             this.partner = partner;
@@ -64,6 +65,7 @@ class PassingFailuresIT extends WithImports {
         @PreDestroy
         void logOut() {
             login = "none";
+            logouts.incrementAndGet();
         }
     }
 
@@ -183,6 +185,22 @@ class PassingFailuresIT extends WithImports {
         assertThat(app.restartNeeded()).containsExactly("account");
         publish(ORDERS, "account.user=2\naccount.quota=1");
         awaitLogin(app, "2 with 1");
+    }
+
+    @Test
+    void aValueThatAnInitCallbackCallsIllegalIsNotTriedAgain() {
+        App rejecting = startRefusing(0);
+        App recovering = startRefusing(2);
+        App clock = startRefusing(Integer.MAX_VALUE);
+
+        publish(ORDERS, "account.user=2\naccount.quota=-1");
+
+        rejecting.awaitHeldBack("IllegalArgumentException");
+        await("three more attempts", () -> partner(clock).refusals.get() >= 8);
+        // An attempt destroys the bean once for the new values, and once for the old.
+        assertThat(rejecting.context().getBean(Account.class).logouts).hasValue(2);
+        assertThat(recovering.context().getBean(Account.class).logouts).hasValue(4);
+        assertThat(recovering.restartNeeded()).containsExactly("account");
     }
 
     @Test

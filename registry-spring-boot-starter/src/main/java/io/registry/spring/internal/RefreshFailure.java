@@ -48,7 +48,7 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
          * Wraps the failure of a bean or a listener.
          *
          * @param properties the changed ones that the failed bean uses
-         * @param mayPass false for a listener, since each new attempt would give all beans the values again
+         * @param mayPass false for a listener or an illegal value, since each new attempt would give the beans the values again
          */
         public Rejection(Throwable cause, Set<ConfigurationPropertyName> properties, boolean mayPass) {
             super(null, cause);

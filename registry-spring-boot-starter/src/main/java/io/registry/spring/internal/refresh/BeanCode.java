@@ -67,15 +67,33 @@ final class BeanCode {
             return write > 0 && actions.subList(0, write).stream().allMatch(Action.TEST::equals);
         }
 
-        boolean callJdk(String method) {
-            return all.stream().anyMatch(step -> step.owner.startsWith("java/") && step.name.equals(method));
+        /** Returns which of these methods of the JDK is called first; empty if none is. */
+        String firstOf(String... methods) {
+            return all.stream()
+                    .filter(step -> step.owner.startsWith("java/"))
+                    .map(Step::name)
+                    .filter(List.of(methods)::contains)
+                    .findFirst()
+                    .orElse("");
         }
 
         /** Whether they can reach no more than the bean's fields. */
         boolean stayInside() {
+            return callsOutside().findAny().isEmpty();
+        }
+
+        /** Whether they close no field, and call only the objects in their fields. */
+        boolean closeNothing() {
+            return all.stream().noneMatch(step -> step.action == Action.CLOSE)
+                    && callsOutside()
+                            .allMatch(call ->
+                                    all.stream().anyMatch(step -> step.descriptor.equals("L" + call.owner + ";")));
+        }
+
+        private Stream<Step> callsOutside() {
             return all.stream()
-                    .allMatch(step -> step.action != Action.CALL
-                            || INERT.matcher(step.owner).matches());
+                    .filter(step -> step.action == Action.CALL
+                            && !INERT.matcher(step.owner).matches());
         }
     }
 
@@ -101,6 +119,17 @@ final class BeanCode {
                         Type.getMethodDescriptor(method)))
                 .forEach(call -> follow(call, seen, steps));
         return new Steps(steps);
+    }
+
+    /** Whether the calls that another bean makes through a type would close a field of this one. */
+    boolean isClosedBy(Steps others, Class<?> type) {
+        List<Step> steps = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        others.all.stream()
+                .filter(call -> call.owner.equals(Type.getInternalName(type)))
+                .flatMap(call -> bodies.getOrDefault(call.name + call.descriptor, List.of()).stream())
+                .forEach(step -> follow(step, seen, steps));
+        return steps.stream().anyMatch(step -> step.action == Action.CLOSE);
     }
 
     /** Whether a method that returns a value fills the field if it is empty. */

@@ -18,6 +18,7 @@ import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Refreshes the beans that a change affects, and no others. Spring Cloud's own refresh resets and discards all of them
@@ -151,11 +152,16 @@ public final class BeanRefresh {
             boolean textIsGood = retried.contains(name)
                     || (!isOutage(e)
                             && (unable.contains(bean) || (failure.passing() && scoped.conflictsWithItself(bean, e))));
+            // Each further attempt would run the callbacks, and show callers a value that a bean has called illegal.
+            boolean illegal = bound.hasBegun()
+                    && !unable.contains(bean)
+                    && NestedExceptionUtils.getMostSpecificCause(e) instanceof IllegalArgumentException;
             if (!textIsGood || !skipped.add(name)) {
-                throw new RefreshFailure.Rejection(e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), true);
+                throw new RefreshFailure.Rejection(
+                        e, bound.updated().getOrDefault(bean, scoped.keysOf(bean)), !illegal);
             }
             // The running bean will not give up its port.
-            if (bound.isSealed(bean) || causes(e).anyMatch(BindException.class::isInstance)) {
+            if (illegal || bound.isSealed(bean) || causes(e).anyMatch(BindException.class::isInstance)) {
                 behind.remove(name);
             } else {
                 behind.add(name);

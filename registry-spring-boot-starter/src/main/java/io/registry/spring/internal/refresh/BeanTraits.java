@@ -35,7 +35,6 @@ final class BeanTraits {
     private static final Logger log = LoggerFactory.getLogger(BeanTraits.class);
 
     private static final List<Class<?>> RUNNING = List.of(Lifecycle.class, Executor.class, Thread.class, Timer.class);
-    private static final Set<String> LENDING = Set.of("getConnection", "getResource");
     /** By name, since Spring Cloud may be absent. */
     private static final Set<String> REFRESH_EVENTS = Set.of("EnvironmentChangeEvent", "RefreshScopeRefreshedEvent");
     /** Cached, since each object that a bean holds is examined. */
@@ -61,6 +60,11 @@ final class BeanTraits {
         List<Field> fields = new ArrayList<>();
         ReflectionUtils.doWithFields(ClassUtils.getUserClass(type), fields::add);
         return fields;
+    }
+
+    /** Returns nothing if the field is null or cannot be read. */
+    static Stream<Object> valueOf(Field field, Object bean) {
+        return Stream.ofNullable(field.trySetAccessible() ? ReflectionUtils.getField(field, bean) : null);
     }
 
     /** Returns the beans that one is related to, also through others. */
@@ -89,14 +93,11 @@ final class BeanTraits {
                 object.getClass(), type -> method(object, "close").or(() -> method(object, "shutdown")));
     }
 
-    /** Whether an object has to be closed, and hands out others that have to be closed, as a pool does. */
-    static boolean lendsConnections(Object object) {
-        return (isResource(object) || hasDestroyCallback(object))
-                && methods(object)
-                        .anyMatch(method -> LENDING.contains(method.getName())
-                                && method.getParameterCount() == 0
-                                && Modifier.isPublic(method.getModifiers())
-                                && AutoCloseable.class.isAssignableFrom(method.getReturnType()));
+    /** Whether a getter hands out objects that have to be closed, as that of a pool does. */
+    static boolean lends(Object object, String getter) {
+        return method(object, getter)
+                .filter(method -> AutoCloseable.class.isAssignableFrom(method.getReturnType()))
+                .isPresent();
     }
 
     static boolean hasDestroyCallback(Object bean) {

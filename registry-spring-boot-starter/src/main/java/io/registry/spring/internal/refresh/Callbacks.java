@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
@@ -24,7 +25,8 @@ final class Callbacks {
         BeanCode code = new BeanCode(bean);
         Steps init = code.of(BeanTraits.initCallbacks(bean));
         Steps destroy = code.of(BeanTraits.destroyCallbacks(bean));
-        if (BeanTraits.runs(bean) || (destroy.callJdk("shutdownNow") && !destroy.callJdk("awaitTermination"))) {
+        if (BeanTraits.runs(bean)
+                || destroy.firstOf("shutdownNow", "awaitTermination").equals("shutdownNow")) {
             return false;
         }
         boolean renewsSomething = false;
@@ -40,8 +42,9 @@ final class Callbacks {
                     : emptyInTwin && !inInit.isEmpty() && !held.isEmpty();
             boolean renewed = built || (reset && code.fillsOnFirstUse(field));
             if ((ended && !renewed)
+                    || (inInit.isEmpty() && !renewed && closesInside(destroy, field, bean))
                     || ((ended || flag) && !reset && init.writeOnce(field))
-                    || held.stream().anyMatch(each -> dropsWork(each) || references.isLent(each))) {
+                    || held.stream().anyMatch(each -> endsBadly(each, destroy) || references.isLent(each))) {
                 return false;
             }
             renewsSomething |= renewed && (ended || reset);
@@ -51,16 +54,35 @@ final class Callbacks {
                         && (BeanTraits.initCallbacks(bean).findAny().isPresent() || destroy.stayInside()));
     }
 
-    /** A pool aborts the connections that it has lent, and Spring's executors cancel their tasks. */
-    private static boolean dropsWork(Object resource) {
-        return BeanTraits.lendsConnections(resource) || resource instanceof ExecutorConfigurationSupport;
+    /** Whether the steps make the object in a field, such as another bean, close what it holds. */
+    private static boolean closesInside(Steps steps, Field field, Object bean) {
+        return !steps.on(field).isEmpty()
+                && BeanTraits.valueOf(field, bean)
+                        .anyMatch(each -> new BeanCode(BeanTraits.target(each)).isClosedBy(steps, field.getType()));
+    }
+
+    /**
+     * A data source aborts the connections that it has lent, and Spring's executors cancel their tasks by default. A thread
+     * that only a flag stops would find it set again, and run beside its successor.
+     */
+    private static boolean endsBadly(Object resource, Steps destroy) {
+        if (resource instanceof ExecutorConfigurationSupport) {
+            return !Boolean.TRUE.equals(
+                    new DirectFieldAccessor(resource).getPropertyValue("waitForTasksToCompleteOnShutdown"));
+        }
+        return resource.getClass() == Thread.class
+                ? destroy.firstOf("interrupt", "join").isEmpty()
+                : BeanTraits.lends(resource, "getConnection");
     }
 
     /** Closing a twin must not stop what it shares with the bean, as through a static field. */
     static boolean mayClose(Object twin, Object bean, References references) {
         Set<Object> own = references.resourcesOf(twin);
+        Steps close = new BeanCode(twin).of(BeanTraits.closer(twin).stream());
         return own.isEmpty()
-                ? new BeanCode(twin).of(BeanTraits.closer(twin).stream()).stayInside()
+                ? close.closeNothing()
+                        && BeanTraits.fields(twin.getClass()).stream()
+                                .noneMatch(field -> closesInside(close, field, twin))
                 : Collections.disjoint(own, references.resourcesOf(bean));
     }
 }

@@ -138,6 +138,11 @@ final class PropertiesBeans {
             updates.values().forEach(update -> blaming(update.bean, update::apply));
         }
 
+        /** Whether callers may have seen a new value. */
+        boolean hasBegun() {
+            return updates.values().stream().anyMatch(update -> update.begun);
+        }
+
         /** Whether the setter of a running bean has refused a value that its twin took. */
         boolean isSealed(String name) {
             Update update = updates.get(name);

@@ -68,7 +68,7 @@ final class References {
     Set<Object> resourcesIn(Field field, Object bean) {
         Predicate<Object> own = each -> each != bean && (users.contains(each) || !singletons.contains(each));
         Set<Object> held = reachable(
-                Stream.ofNullable(field.trySetAccessible() ? ReflectionUtils.getField(field, bean) : null),
+                BeanTraits.valueOf(field, bean),
                 each -> own.test(each)
                         && !BeanTraits.isResource(each)
                         && !Proxy.isProxyClass(each.getClass())

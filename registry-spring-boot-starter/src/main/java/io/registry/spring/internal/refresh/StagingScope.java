@@ -199,7 +199,7 @@ final class StagingScope extends RefreshScope {
         Object bean = BeanTraits.target(old.bean);
         if (bean instanceof ExecutorConfigurationSupport executor) {
             executor.setWaitForTasksToCompleteOnShutdown(true);
-        } else if (BeanTraits.lendsConnections(bean)) {
+        } else if (BeanTraits.lends(bean, "getConnection") || BeanTraits.lends(bean, "getResource")) {
             Runnable callback = old.destruction.getAndSet(null);
             if (callback != null) {
                 closing.add(callback);

@@ -15,7 +15,8 @@
  * <p>It assumes that Spring Cloud recognizes the refresh scope by its class, that its {@code ContextRefresher} locks
  * itself, and that it rebinds all beans only for an event whose source is the context or its keys. It also assumes
  * that Spring Boot first reads {@code logging.level} after it has loaded the configuration of the logging system. It
- * reads the class of a properties bean that has a destroy callback, or is closeable, with the ASM that Spring contains.
+ * reads the class of a properties bean that has a destroy callback, or is closeable, with the ASM that Spring contains,
+ * and the private field {@code waitForTasksToCompleteOnShutdown} of Spring's executors.
  *
  * <p>Internal: may change in any release.
  */
