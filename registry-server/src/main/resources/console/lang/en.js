@@ -129,6 +129,7 @@ const texts = {
   subscriptions: 'Subscriptions',
   members: 'Members',
   latest: 'Latest events',
+  sinceStart: 'Instances since this member started at {0}',
   lastMinutes: 'Instances in the last 15 minutes',
   noServicesToSee: 'There are no services here that your permissions cover.',
   firstStep: 'Register your first instance',

@@ -129,6 +129,7 @@ const texts = {
   subscriptions: '订阅',
   members: '节点',
   latest: '最近事件',
+  sinceStart: '本节点启动（{0}）以来的实例变化',
   lastMinutes: '最近 15 分钟的实例变化',
   noServicesToSee: '这里没有您有权查看的服务。',
   firstStep: '注册第一个实例',

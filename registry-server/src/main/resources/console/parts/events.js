@@ -87,6 +87,7 @@ function subject(event, members) {
   if (entry) return [textLink(entry.dataId, link('entry', entry)), placeOf(entry)];
   if (namespaceId) return html`${namespaceName(namespaceId)}<small>${t('namespace')}</small>`;
   if (values.username) return html`${values.username}<small>${t('user')}</small>`;
+  if (values.role) return html`${values.role}<small>${t('role')}</small>`;
   const ofMember = ['started', 'stopped', 'dropped'].includes(event.kind);
   return ofMember ? html`${names(members)}<small>${t('member')}</small>` : nothing;
 }

@@ -66,7 +66,7 @@ function memberTable(members) {
             ? badge(figures.status === 'UP' ? 'good' : 'warn', term('status', figures.status))
             : badge('bad', t('silent')),
       },
-      {title: t('role'), cell: row => t(row.leader ? 'leader' : 'follower')},
+      {title: t('role'), cell: row => (row.leader ? t('leader') : row.figures ? t('follower') : nothing)},
       {title: t('memberVersion'), cell: ({figures}) => figures && (figures.version ?? t('olderVersion'))},
       {title: t('uptime'), cell: ({figures}) => uptime(figures?.startedMillis)},
       {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},

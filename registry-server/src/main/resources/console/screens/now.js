@@ -1,4 +1,4 @@
-/** @import {Activity, Problem, Responses} from '../types.js' */
+/** @import {Problem, Responses} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import '../parts/chart.js';
@@ -7,7 +7,7 @@ import {firstStep} from '../parts/first-step.js';
 import {lookOf, problemList} from '../parts/problems.js';
 import {onlyVisible} from '../rights.js';
 import {here, link, route} from '../route.js';
-import {t} from '../text.js';
+import {t, time} from '../text.js';
 import {card, figures, heading, icon, linkButton, loaded, notice} from '../ui.js';
 
 const PROBLEMS_SHOWN = 5;
@@ -27,7 +27,7 @@ export function view() {
     heading(t('now'), t(scope.visible ? 'nowVisibleLead' : 'nowLead')),
     loaded(summary, data => [
       tiles(data, problems.data),
-      scope.visible ? nothing : isUnused(data) ? firstStep() : trend(data.activity),
+      scope.visible ? nothing : isUnused(data) ? firstStep() : trend(data),
     ]),
     loaded(problems, problemCard),
     drains ? notice('warn', [t('activeDrains', drains), linkButton(t('show'), link('address'))]) : nothing,
@@ -62,12 +62,13 @@ function tiles({services, instances, connections, subscriptions, members}, probl
 const isUnused = ({services, members, activity}) =>
   !services && !activity.gone.some(Boolean) && members.some(({self, figures}) => self && figures?.status === 'UP');
 
-/** @param {Activity} activity */
-function trend(activity) {
+/** A member knows only what happened since its start. @param {Responses['admin/core/state/summary']} summary */
+function trend({activity, members}) {
+  const startedMillis = members.find(({self}) => self)?.figures?.startedMillis ?? 0;
   const [came, gone] = [activity.came, activity.gone].map(steps => steps.reduce((a, b) => a + b, 0));
   const totals = [t('cameTotal', came ?? 0), t('goneTotal', gone ?? 0)];
   return card(
-    t('lastMinutes'),
+    startedMillis > activity.fromMillis ? t('sinceStart', time(startedMillis)) : t('lastMinutes'),
     html`<activity-chart role="img" aria-label=${totals.join(', ')} .activity=${activity}></activity-chart>`,
     html`<span class="legend good">${totals[0]}</span><span class="legend bad">${totals[1]}</span>`,
   );

@@ -5,11 +5,12 @@ import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroTimer;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
+import io.registry.server.diagnostics.RecentChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,7 +119,8 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                         added.source(),
                         added.source().cause());
             } else if (event instanceof RegistryEvent.InstanceRemoved removed) {
-                write("gone", removed.service(), removed.instance(), removed.source(), removed.removal());
+                String cause = RecentChanges.removalCause(Objects.requireNonNull(removed.removal()));
+                write("gone", removed.service(), removed.instance(), removed.source(), cause);
             } else if (event instanceof RegistryEvent.InstanceChanged changed) {
                 String health = changed.now().healthy() ? "healthy again" : "unhealthy";
                 write(
@@ -135,8 +137,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
         }
     }
 
-    private static void write(
-            String what, ServiceKey service, Instance instance, Source source, @Nullable String cause) {
+    private static void write(String what, ServiceKey service, Instance instance, Source source, String cause) {
         LOG.info(
                 "instance {}: service={} instance={}:{} cluster={} client={} cause={}",
                 what,
