@@ -23,7 +23,7 @@ class StartLinesTest {
                 .contains("starting: registry-server " + AboutCommand.version())
                 .contains("console: " + server.url("/"))
                 .contains("access: open;")
-                .contains("--server.address=0.0.0.0 --registry.access.mode=required");
+                .contains("--server.address=0.0.0.0 --registry.access.clients=required");
     }
 
     @Test
@@ -32,7 +32,7 @@ class StartLinesTest {
                 TestServer.start("--registry.access.mode=required", "--server.servlet.context-path=/nacos/ ")) {
             assertThat(server.log())
                     .contains("access: required;", "--server.address=0.0.0.0")
-                    .doesNotContain("--registry.access.mode", "context-path");
+                    .doesNotContain("--registry.access.", "context-path");
         }
     }
 
