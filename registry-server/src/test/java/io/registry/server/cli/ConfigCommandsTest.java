@@ -488,6 +488,41 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aFlatFolderIsOneGroupAndPrunesNoOther() throws IOException {
+        publish("gone", "1");
+        shell.ok("config put OTHER/kept --text 1");
+        file("cart.yaml", "a: 1\r\n");
+        file("README.md", "Copy these to Nacos.");
+        assertThat(shell.run("config apply", folder).is(2).err()).contains("cart.yaml: in no group", "--group=");
+
+        assertThat(shell.run("config diff --group=G", folder).is(1).out()).contains("+++ b/G/cart.yaml");
+        Shell.Ended applied =
+                shell.run("config apply -g G --prune --yes", folder).is(0);
+
+        assertThat(applied.out()).startsWith("created G/cart.yaml\ndeleted G/gone\n1 created");
+        assertThat(applied.err()).contains("skipped G/README.md").doesNotContain("OTHER");
+        assertThat(shell.ok("config get G/cart.yaml")).isEqualTo("a: 1\r\n");
+        assertThat(shell.ok("config get OTHER/kept")).isEqualTo("1");
+        assertThat(shell.run("config apply --group=a/b", folder).is(2).err()).contains("'group' is illegal");
+        shell.run("config apply --group=", folder).is(2);
+        file("module/deep.yaml", "a: 1");
+        assertThat(shell.run("config apply --group=G", folder).is(2).err()).contains("G/module/: a directory");
+    }
+
+    @Test
+    void aGroupIsPulledFlatAndAppliedToAnotherWithItsDetails() throws IOException {
+        side.call(side.entry("POST", shell.namespace(), "rules").with(Map.of("content", "[]", "type", "json")));
+        shell.ok("config put OTHER/left --text 1");
+
+        assertThat(shell.ok("config pull --group=G", folder)).isEqualTo("1 written, 0 unchanged\n");
+
+        assertThat(folder.toFile().list()).containsExactlyInAnyOrder("rules", ".metadata.yml");
+        shell.ok("config diff --group=G --prune", folder);
+        assertThat(shell.ok("config apply --group=COPY", folder)).startsWith("created COPY/rules\n");
+        assertThat(shell.ok("config get COPY/rules --json")).contains("\"type\":\"json\"");
+    }
+
+    @Test
     void aTokenAppliesOnlyIfItMayWriteEveryFile() throws IOException {
         side.call(Call.of("POST", "v3/auth/user").with(Map.of("username", "ci", "password", Administrator.PASSWORD)));
         side.call(Call.of("POST", "v3/auth/role").with(Map.of("username", "ci", "role", "deploy")));

@@ -5,8 +5,10 @@ import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.config.ConfigNames;
 import io.registry.server.remote.ConfigClient;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -25,6 +27,20 @@ abstract class ConfigCommand implements Subcommand {
                 paramLabel = "TEXT",
                 description = "The reason, which the history shows.")
         String text = "";
+    }
+
+    static final class FolderGroup {
+        @Option(
+                names = {"-g", "--group"},
+                paramLabel = "GROUP",
+                description = "The folder is this one group, with a file dataId for each entry.")
+        private @Nullable String name;
+
+        /** Returns null for a folder of groups. */
+        @Nullable
+        String get() {
+            return name == null ? null : ConfigNames.key("", name, "any").group();
+        }
     }
 
     static final class SyntaxCheck {

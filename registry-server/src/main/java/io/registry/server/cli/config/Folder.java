@@ -23,8 +23,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The files {@code GROUP/dataId} of a directory, with the details that the metadata of an export gives them. */
+/**
+ * The files {@code GROUP/dataId} of a directory, with the details that the metadata of an export gives them. The files
+ * of a directory that is one group have such names too.
+ */
 final class Folder {
 
     private static final int METADATA_BYTES_MAX = 64 << 20;
@@ -38,31 +42,59 @@ final class Folder {
     final SortedMap<String, String> errors = new TreeMap<>();
     final Set<String> skipped = new TreeSet<>();
 
+    /** Null for a folder of groups. */
+    final @Nullable String onlyGroup;
+
     private final Path root;
     private final String namespace;
     private final Map<String, Map<String, String>> described;
     private final Map<String, String> applications;
 
-    private Folder(Path root, String namespace) throws IOException {
+    private Folder(Path root, String namespace, @Nullable String onlyGroup) throws IOException {
+        this.onlyGroup = onlyGroup;
         this.root = root;
         this.namespace = namespace;
-        this.described = described(root);
+        this.described = described(root, onlyGroup);
         this.applications = ArchiveMetadata.applications(metadata(root, ArchiveMetadata.V1), count -> {});
     }
 
-    static Folder read(Path directory, String namespace) throws IOException {
+    static Folder read(Path directory, String namespace, @Nullable String onlyGroup) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new CommandFailure(directory + ": no directory (expected: one with files GROUP/dataId)");
+            throw new CommandFailure(directory + ": no directory (expected: one with files " + layout(onlyGroup) + ")");
         }
-        Folder folder = new Folder(directory.toRealPath(), namespace);
-        folder.addGroups();
+        Folder folder = new Folder(directory.toRealPath(), namespace, onlyGroup);
+        if (onlyGroup == null) {
+            folder.addGroups();
+        } else {
+            folder.addGroup(onlyGroup);
+        }
         return folder;
     }
 
-    /** Returns the items of a directory's metadata, by name. */
-    static Map<String, Map<String, String>> described(Path root) throws IOException {
+    static String layout(@Nullable String onlyGroup) {
+        return onlyGroup == null ? "GROUP/dataId" : "dataId";
+    }
+
+    /** Returns the items of a directory's metadata, by name. Those of one group may have been pulled from another. */
+    static Map<String, Map<String, String>> described(Path root, @Nullable String onlyGroup) throws IOException {
         String text = metadata(root, ArchiveMetadata.V2);
-        return text.isEmpty() ? Map.of() : ArchiveMetadata.items(text, count -> {});
+        Map<String, Map<String, String>> items = text.isEmpty() ? Map.of() : ArchiveMetadata.items(text, count -> {});
+        if (onlyGroup == null) {
+            return items;
+        }
+        if (items.values().stream().map(item -> item.get("group")).distinct().count() > 1) {
+            throw new CommandFailure(ArchiveMetadata.V2.file + ": names several groups (expected: one, with --group)");
+        }
+        Map<String, Map<String, String>> renamed = new HashMap<>();
+        for (Map<String, String> item : items.values()) {
+            item.put("group", onlyGroup);
+            renamed.put(onlyGroup + "/" + item.get("dataId"), item);
+        }
+        return renamed;
+    }
+
+    static boolean isMetadata(String name) {
+        return name.equals(ArchiveMetadata.V2.file) || name.equals(ArchiveMetadata.V1.file);
     }
 
     private static String metadata(Path root, ArchiveMetadata format) throws IOException {
@@ -89,6 +121,17 @@ final class Folder {
         }
     }
 
+    private void addGroup(String group) throws IOException {
+        for (Path file : children(root)) {
+            String name = group + "/" + file.getFileName() + (Files.isDirectory(file) ? "/" : "");
+            if (name.endsWith("/") && !isSkipped(name)) {
+                errors.put(name, "a directory (expected: only files with --group; give each directory by itself)");
+            } else if (!isMetadata(String.valueOf(file.getFileName()))) {
+                add(name, file);
+            }
+        }
+    }
+
     private void addGroups() throws IOException {
         List<String> strays = new ArrayList<>();
         for (Path group : children(root)) {
@@ -97,13 +140,14 @@ final class Folder {
                 for (Path file : children(group)) {
                     add(name + file.getFileName() + (Files.isDirectory(file) ? "/" : ""), file);
                 }
-            } else if (!name.equals(ArchiveMetadata.V2.file) && !name.equals(ArchiveMetadata.V1.file)) {
+            } else if (!isMetadata(name)) {
                 (isSkipped(name) ? skipped : strays).add(name);
             }
         }
         if (drafts.isEmpty()) {
             // This may be the directory of a group, and a pipeline would pass without having done anything.
-            strays.forEach(name -> errors.put(name, "in no group (expected: DIR/GROUP/dataId)"));
+            strays.forEach(name -> errors.put(
+                    name, "in no group (expected: DIR/GROUP/dataId, or an option such as --group=DEFAULT_GROUP)"));
         } else {
             skipped.addAll(strays);
         }

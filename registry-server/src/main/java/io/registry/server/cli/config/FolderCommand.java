@@ -33,14 +33,18 @@ public abstract class FolderCommand extends ConfigCommand {
     boolean prune;
 
     @Mixin
+    FolderGroup group = new FolderGroup();
+
+    @Mixin
     SyntaxCheck syntax = new SyntaxCheck();
 
     final Plan plan(Terminal terminal, EntryStore store) throws IOException, InterruptedException {
         String within = namespace.get(terminal);
-        Folder folder = Folder.read(directory, within);
+        Folder folder = Folder.read(directory, within, group.get());
         folder.skipped.forEach(name -> terminal.note("skipped " + name));
         if (folder.drafts.isEmpty() && folder.errors.isEmpty()) {
-            throw new CommandFailure(directory + ": no entries (expected: at least one file GROUP/dataId)");
+            throw new CommandFailure(
+                    directory + ": no entries (expected: at least one file " + Folder.layout(group.get()) + ")");
         }
         terminal.note("comparing " + directory + " with the namespace " + within);
         Plan plan = Plan.of(terminal, folder, store, within, prune, !syntax.off);

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 final class FolderWriter {
 
     private final Path root;
+    private final boolean isOneGroup;
 
     /** The names in each directory, as the file system spells them. */
     private final Map<Path, Set<String>> names = new HashMap<>();
 
-    FolderWriter(Path root) {
+    FolderWriter(Path root, boolean isOneGroup) {
         this.root = root;
+        this.isOneGroup = isOneGroup;
     }
 
     /** Returns whether the file has changed. */
@@ -34,7 +36,10 @@ final class FolderWriter {
         if (Folder.isSkipped(group + "/") || dataId.equalsIgnoreCase(".git")) {
             throw new CommandFailure("the name of a hidden or system directory");
         }
-        Path directory = child(root, group);
+        if (isOneGroup && Folder.isMetadata(dataId)) {
+            throw new CommandFailure("the name of the folder's metadata");
+        }
+        Path directory = isOneGroup ? root : child(root, group);
         Files.createDirectories(directory);
         return replace(child(directory, dataId), text);
     }

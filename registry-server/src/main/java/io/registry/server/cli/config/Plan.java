@@ -57,7 +57,7 @@ record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
                 }
             }
         });
-        if (prune) {
+        if (prune && folder.onlyGroup == null) {
             listed.values().stream()
                     .map(row -> row.field("groupName"))
                     .filter(group -> !groups.contains(group))

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -31,14 +32,17 @@ public final class PullCommand extends ConfigCommand {
     @Parameters(paramLabel = "DIR", description = "Gets a file GROUP/dataId for each entry, and .metadata.yml.")
     private Path directory = Path.of("");
 
+    @Mixin
+    FolderGroup group = new FolderGroup();
+
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
         Collection<Entry> entries = read(terminal);
         Path root = Files.isDirectory(directory)
                 ? directory.toRealPath()
                 : Files.createDirectories(directory).toRealPath();
-        SortedMap<String, Map<String, String>> items = new TreeMap<>(Folder.described(root));
-        FolderWriter writer = new FolderWriter(root);
+        SortedMap<String, Map<String, String>> items = new TreeMap<>(Folder.described(root, group.get()));
+        FolderWriter writer = new FolderWriter(root, group.get() != null);
         Map<String, String> folded = new HashMap<>();
         int written = 0;
         int failed = 0;
@@ -53,8 +57,8 @@ public final class PullCommand extends ConfigCommand {
             }
         }
         writer.describe(List.copyOf(items.values()));
-        Set<String> left =
-                new TreeSet<>(Folder.read(root, namespace.get(terminal)).drafts.keySet());
+        Set<String> left = new TreeSet<>(
+                Folder.read(root, namespace.get(terminal), group.get()).drafts.keySet());
         entries.forEach(entry -> left.remove(entry.name()));
         left.forEach(name -> terminal.note(name + ": has no entry; the file stays"));
         terminal.print(written + " written, " + (entries.size() - written - failed) + " unchanged"
@@ -66,7 +70,11 @@ public final class PullCommand extends ConfigCommand {
         String id = namespace.get(terminal);
         EntryStore store = store(terminal);
         SortedMap<String, Entry> entries = new ConcurrentSkipListMap<>();
-        new Progress(terminal, "reading").each(store.list(id).values(), row -> {
+        String only = group.get();
+        List<Entry> rows = store.list(id).values().stream()
+                .filter(row -> only == null || only.equals(row.field("groupName")))
+                .toList();
+        new Progress(terminal, "reading").each(rows, row -> {
             Entry entry = store.read(row.key(id));
             if (entry != null) {
                 entries.put(entry.name(), entry);
