@@ -1,5 +1,6 @@
 package io.registry.server.cli;
 
+import io.registry.server.cli.dump.Dump;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Passwords;
 import io.registry.server.cli.shell.ServerOptions;
@@ -15,16 +16,21 @@ import io.registry.server.remote.Endpoint;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import io.registry.server.remote.RemoteServer.Product;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,9 +41,10 @@ public abstract class TransferCommand implements Subcommand {
     public static final String REMOTE_PASSWORD = "REGISTRY_REMOTE_PASSWORD";
     private static final String EXIT_CODES =
             "Exits with 1 if the target lacks anything, and with 2 if the command could not finish.";
+    private static final String RUNNING = "a running registry in --from, not a dump";
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
     private static final int INTERVAL_MAX_SECONDS = 3_600;
-    private static final Pattern DUMP = Pattern.compile("(?i)\\.sql(?:\\.(?:gz|bz2|xz|zip))?$");
+    private static final Pattern DUMP = Pattern.compile("(?i)\\.sql(?:\\.(?:gz|bz2|xz|zip|zst))?$");
 
     @Option(
             names = "--remote-user",
@@ -78,33 +85,46 @@ public abstract class TransferCommand implements Subcommand {
     @Mixin
     private ServerOptions ownSide = new ServerOptions();
 
-    @Command(description = {"Copies from a running Nacos, or another registry, into this server.", EXIT_CODES})
+    @Command(
+            description = {
+                "Copies from a running Nacos, its MySQL dump, or another registry into this server.",
+                EXIT_CODES
+            })
     static final class Import extends TransferCommand {
 
         @Option(
                 names = "--from",
-                paramLabel = "ADDRESS",
-                description = "The other side, as HOST:PORT or a URL. Required.")
+                paramLabel = "ADDRESS|FILE",
+                description = "The other side, as HOST:PORT or a URL; or a dump, plain or gzipped. Required.")
         private String from = "";
 
         @Option(names = "--only", paramLabel = "PART,...", description = "Some of entries, services and users.")
-        private String only = "entries,services,users";
+        private @Nullable String only;
 
         @Option(names = "--history", description = "Also copies the versions of new entries.")
         private boolean history;
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            if (DUMP.matcher(from.strip()).find()) {
-                throw new UsageError("--from: a file (expected: a running registry; for a SQL dump see"
-                        + " docs/reference/import.md#from-a-database-dump)");
+            String source = from.strip();
+            if (!isFile(source)) {
+                return transfer(terminal, "--from", from, options(true, parts("entries,services,users"), history));
             }
-            return transfer(terminal, "--from", from, options(true, parts(), history));
+            Set<Part> parts = parts("entries,users");
+            refuseIf(parts.contains(Part.SERVICES), "--only=services", RUNNING);
+            refuseIf(history, "--history", RUNNING);
+            return importDump(terminal, new File(source), options(true, parts, false));
         }
 
-        private Set<Part> parts() throws UsageError {
+        /** A bare word is a host, even if the working directory has a file of that name. */
+        private static boolean isFile(String source) {
+            return !source.contains("://")
+                    && (DUMP.matcher(source).find() || (!source.matches("[\\w-]*") && new File(source).exists()));
+        }
+
+        private Set<Part> parts(String otherwise) throws UsageError {
             Set<Part> parts = EnumSet.noneOf(Part.class);
-            for (String name : only.split(",", -1)) {
+            for (String name : Objects.requireNonNullElse(only, otherwise).split(",", -1)) {
                 try {
                     parts.add(Part.valueOf(name.strip().toUpperCase(Locale.ROOT)));
                 } catch (IllegalArgumentException e) {
@@ -138,7 +158,8 @@ public abstract class TransferCommand implements Subcommand {
     final int transfer(Terminal terminal, String remoteOption, String address, Options options)
             throws UsageError, IOException, InterruptedException {
         if (address.isEmpty()) {
-            throw new UsageError(remoteOption + ": missing (expected: the HTTP port of the other registry)");
+            throw new UsageError(remoteOption + ": missing (expected: the HTTP port of the other registry"
+                    + (options.imports() ? ", or a dump)" : ")"));
         }
         Duration interval = interval();
         URI remoteUrl = ServerUrl.parse(remoteOption, address.strip(), "--remote-user", REMOTE_PASSWORD);
@@ -149,6 +170,33 @@ public abstract class TransferCommand implements Subcommand {
             return copy(terminal, own(terminal), remote(terminal, remoteOption, remoteUrl), options, interval);
         } catch (RemoteException e) {
             // Its own message says which of the two servers failed.
+            throw new CommandFailure(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Reads the whole dump before it writes anything. */
+    final int importDump(Terminal terminal, File file, Options options)
+            throws UsageError, IOException, InterruptedException {
+        refuseIf(follow, "--follow", RUNNING);
+        refuseIf(!remoteUser.isEmpty(), "--remote-user", RUNNING);
+        if (file.isDirectory()) {
+            throw new UsageError("--from: a directory (expected: a dump; config apply takes a folder)");
+        }
+        Dump dump;
+        // Unlike the streams of Files, this one also reads a pipe.
+        try (InputStream in = new FileInputStream(file)) {
+            dump = Dump.read(in);
+        } catch (CommandFailure e) {
+            throw new CommandFailure(file + ": " + e.getMessage() + "; nothing was written");
+        }
+        try {
+            RemoteServer target = own(terminal);
+            terminal.print("source: the dump " + file);
+            terminal.print("target: " + target);
+            try (Transfer transfer = new Transfer(dump, file.getName(), target, options, terminal::print)) {
+                return transfer.run() ? 0 : 1;
+            }
+        } catch (RemoteException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         }
     }

@@ -1373,7 +1373,11 @@ class TransferTest {
     @CsvSource(delimiter = '|', textBlock = """
             import                                   | --from: missing
             import --from=nacos:hush@a:1             | --from: contains a login (expected: the user in --remote-user
-            import --from=db/config.sql              | for a SQL dump see docs/reference/import.md#from-a-database-dump
+            import --from=db/config.sql --history    | --history: has no effect (expected: only with a running registry
+            import --from=a.sql.gz --follow          | --follow: has no effect
+            import --from=a.sql --only=services      | --only=services: has no effect
+            import --from=a.sql --remote-user=mei    | --remote-user: has no effect
+            import --from=src/test                   | --from: a directory
             import --from=a:1 --password=hush        | --password: unknown option
             import --from=a:1 --server=b:1,a:1       | --from: the same as --server
             import --from=a:1 --only=entry           | --only: 'entry' (expected: entries, services or users)

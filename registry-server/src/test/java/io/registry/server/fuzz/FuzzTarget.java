@@ -23,6 +23,8 @@ import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.auth.Glob;
 import io.registry.server.auth.Secrets;
 import io.registry.server.auth.Tokens;
+import io.registry.server.cli.dump.Dump;
+import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.config.ConfigOperator;
@@ -70,6 +72,7 @@ enum FuzzTarget {
     NAMING_VALUES,
     CONFIG_VALUES,
     ARCHIVES,
+    DUMPS,
     SYNTAX,
     EUREKA,
     DATAGRAMS,
@@ -96,6 +99,7 @@ enum FuzzTarget {
             case NAMING_VALUES -> namingValues();
             case CONFIG_VALUES -> configValues();
             case ARCHIVES -> archives();
+            case DUMPS -> dumps();
             case SYNTAX -> syntax();
             case EUREKA -> eureka();
             case DATAGRAMS -> datagrams();
@@ -239,6 +243,17 @@ enum FuzzTarget {
                         BAD_REQUEST,
                         text -> ArchiveMetadata.applications(text, count -> {}),
                         "g.d~yml.app=a\r\n"));
+    }
+
+    private static List<Parser> dumps() throws IOException {
+        List<byte[]> seeds = List.of(Seeds.resource("config/dump.sql"), """
+                SET sql_mode='ANSI_QUOTES,NO_BACKSLASH_ESCAPES'; TRUNCATE a."config_info"; BEGIN;
+                REPLACE config_info (id, data_id, content) VALUE (1, X'61', _utf8mb4'b' 'c'), (2, 0x62, DEFAULT);
+                UPDATE config_info SET content = REPLACE(content, 'b', 'bb'), md5 = '' WHERE id = 1 AND data_id = 'a';
+                DELIMITER $$
+                COMMIT$$""".getBytes(UTF_8));
+        return List.of(new Parser(
+                "dump", List.of(CommandFailure.class), seeds, bytes -> Dump.read(new ByteArrayInputStream(bytes))));
     }
 
     private static List<Parser> syntax() {

@@ -54,7 +54,7 @@ final class ZipReader {
             throw ConfigArchive.invalid(
                     "file",
                     "truncated or of another format",
-                    "a zip archive; for a SQL dump see docs/reference/import.md#from-a-database-dump");
+                    "a zip archive; for a SQL dump see registry import --from=FILE");
         }
         try {
             if (end < LOCATOR_BYTES || bytes.getInt(end - LOCATOR_BYTES) != LOCATOR_64) {

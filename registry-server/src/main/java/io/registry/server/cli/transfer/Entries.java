@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen by namespace, the entries that this command has seen at the source; it deletes no others at the target
  */
 record Entries(
-        ConfigClient source, ConfigClient target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
+        Inventory inventory, ConfigClient target, Options options, Marks marks, Map<String, Set<ConfigKey>> seen) {
 
     static final String NOT_RETURNED = "the source lists it, but does not return it";
 
@@ -35,8 +36,13 @@ record Entries(
 
     private static final int SHARP_DROP_MIN = 3;
 
-    Entries(ConfigClient source, ConfigClient target, Options options, Marks marks) {
-        this(source, target, options, marks, new ConcurrentHashMap<>());
+    Entries(Inventory inventory, ConfigClient target, Options options, Marks marks) {
+        this(inventory, target, options, marks, new ConcurrentHashMap<>());
+    }
+
+    /** For what only a running source has. */
+    ConfigClient source() {
+        return new ConfigClient(Objects.requireNonNull(inventory.server()));
     }
 
     private record Pair(Listed theirs, @Nullable Listed ours) {}
@@ -46,7 +52,9 @@ record Entries(
         Map<String, Releases> releases = new TreeMap<>();
         for (String namespace : namespaces) {
             if (pass.attempt(
-                    new Item(Item.Kind.LIST, "entries in " + namespace), () -> pairs.addAll(pairs(pass, namespace)))) {
+                            new Item(Item.Kind.LIST, "entries in " + namespace),
+                            () -> pairs.addAll(pairs(pass, namespace)))
+                    && inventory.server() != null) {
                 pass.attempt(
                         new Item(Item.Kind.LIST, "gray releases in " + namespace),
                         () -> releases.put(namespace, new Releases(this, namespace)));
@@ -66,14 +74,14 @@ record Entries(
         for (Releases ofNamespace : releases.values()) {
             for (ConfigKey key : ofNamespace.keys()) {
                 if (!listed.contains(key)) {
-                    ofNamespace.settle(pass, source.place(key), target.place(key));
+                    ofNamespace.settle(pass, source().place(key), target.place(key));
                 }
             }
         }
     }
 
     private List<Pair> pairs(Pass pass, String namespace) throws RemoteException, InterruptedException {
-        List<Listed> theirs = source.list(namespace);
+        List<Listed> theirs = inventory.entries(namespace);
         Map<ConfigKey, Listed> ours = target.index(namespace);
         Map<ConfigKey, Pair> pairs = new HashMap<>();
         for (Listed row : theirs) {
@@ -120,7 +128,7 @@ record Entries(
     private void settle(Pass pass, Item item, Pair pair, AtomicInteger planned)
             throws IOException, InterruptedException {
         ConfigKey key = pair.theirs().key();
-        EntryCopy wanted = EntryCopy.read(source, pair.theirs());
+        EntryCopy wanted = inventory.entry(pair.theirs());
         if (wanted == null) {
             pass.leave(item, NOT_RETURNED);
             return;
@@ -141,7 +149,7 @@ record Entries(
         }
         pass.settle(item, EntryCopy.values(wanted), EntryCopy.values(present), check, () -> {
             if (options.history() && present == null) {
-                new History(source, target).create(pass, pair.theirs(), wanted);
+                new History(source(), target).create(pass, pair.theirs(), wanted);
             } else {
                 wanted.write(target, place, present);
             }

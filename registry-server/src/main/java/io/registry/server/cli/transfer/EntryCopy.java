@@ -77,13 +77,24 @@ record EntryCopy(Map<String, String> fields, String md5, long modifiedMillis) {
 
     static Map<String, String> fields(JsonNode row, String type, String description, String tags)
             throws RemoteException {
+        return fields(
+                storedText(row),
+                type,
+                Json.text(row, "appName"),
+                description,
+                tags,
+                Json.text(row, "encryptedDataKey"));
+    }
+
+    static Map<String, String> fields(
+            String text, String type, String application, String description, String tags, String dataKey) {
         return Map.of(
-                "content", storedText(row),
+                "content", text,
                 "type", type(type),
-                "appName", Json.text(row, "appName").strip(),
+                "appName", application.strip(),
                 "desc", description.strip(),
                 "configTags", String.join(",", new TreeSet<>(ConfigOperator.tags(tags))),
-                "encryptedDataKey", Json.text(row, "encryptedDataKey"));
+                "encryptedDataKey", dataKey);
     }
 
     static String storedText(JsonNode row) throws RemoteException {

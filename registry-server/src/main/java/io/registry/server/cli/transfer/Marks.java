@@ -35,9 +35,9 @@ final class Marks {
     private volatile boolean refilling;
     private volatile String failure = "";
 
-    Marks(RemoteServer source, RemoteServer target, Options options) {
-        this.own = options.imports() ? target : source;
-        this.remote = (options.imports() ? source : target).address();
+    Marks(RemoteServer own, String remote, Options options) {
+        this.own = own;
+        this.remote = remote;
         this.options = options;
     }
 

@@ -2,13 +2,9 @@ package io.registry.server.cli.transfer;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.remote.Call;
-import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Namespace;
-import io.registry.server.remote.ConfigClient;
-import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
-import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +16,11 @@ import java.util.TreeSet;
 /** Copies the namespaces that were created, and finds those that are only used. */
 final class Namespaces {
 
-    private static final String V1 = "v1/console/namespaces";
+    static final String V1 = "v1/console/namespaces";
     private static final String V3 = "v3/admin/core/namespace";
 
-    private final RemoteServer source;
-    private final RemoteServer target;
+    private final Inventory source;
+    private final ServerInventory target;
     private final Options options;
     private final Marks marks;
 
@@ -34,7 +30,7 @@ final class Namespaces {
     private final Set<String> listedAtSource = new TreeSet<>();
     private final Map<String, Namespace> pending = new TreeMap<>();
 
-    Namespaces(RemoteServer source, RemoteServer target, Options options, Marks marks) {
+    Namespaces(Inventory source, ServerInventory target, Options options, Marks marks) {
         this.source = source;
         this.target = target;
         this.options = options;
@@ -55,8 +51,7 @@ final class Namespaces {
                 pass.attempt(item, () -> settle(pass, item, namespace, ours));
             }
             for (String id : ours.keySet()) {
-                if (!(theirs.containsKey(id) && new Catalog(source).isCreated(id))
-                        && new Catalog(target).isCreated(id)) {
+                if (!(theirs.containsKey(id) && source.isCreated(id)) && target.isCreated(id)) {
                     pass.onlyAtTarget(new Item(Item.Kind.NAMESPACE, id));
                 }
             }
@@ -72,10 +67,10 @@ final class Namespaces {
 
     private void settle(Pass pass, Item item, Namespace namespace, Map<String, Namespace> ours)
             throws IOException, InterruptedException {
-        if (new Catalog(source).isCreated(namespace.id())) {
+        if (source.isCreated(namespace.id())) {
             Map<String, String> wanted = fields(source, namespace);
             Namespace present = ours.get(namespace.id());
-            boolean exists = present != null && new Catalog(target).isCreated(namespace.id());
+            boolean exists = present != null && target.isCreated(namespace.id());
             pass.settle(
                     item,
                     wanted,
@@ -86,14 +81,8 @@ final class Namespaces {
 
     /** Adds those that Nacos uses although they were never created. */
     void findUnlisted() throws RemoteException, InterruptedException {
-        if (!options.namespaces().isEmpty() || source.product() == Product.REGISTRY) {
-            return;
-        }
-        if (options.parts().contains(Options.Part.SERVICES)) {
-            ids.addAll(new Catalog(source).namespacesWithServices());
-        }
-        if (options.parts().contains(Options.Part.ENTRIES)) {
-            ids.addAll(new ConfigClient(source).namespaces());
+        if (options.namespaces().isEmpty() && source.isNacos()) {
+            ids.addAll(source.usedNamespaces(options.parts()));
         }
     }
 
@@ -119,8 +108,7 @@ final class Namespaces {
     }
 
     void create(String id) throws RemoteException, InterruptedException {
-        if (new Catalog(source).isCreated(id)
-                && !(listed(target).containsKey(id) && new Catalog(target).isCreated(id))) {
+        if (source.isCreated(id) && !(listed(target).containsKey(id) && target.isCreated(id))) {
             Item item = new Item(Item.Kind.NAMESPACE, id);
             Values wanted = Values.of(fields(source, Objects.requireNonNull(pending.get(id))));
             if (marks.change(item, wanted, Values.ABSENT).isCopied(item, options, false)) {
@@ -132,9 +120,9 @@ final class Namespaces {
     }
 
     /** Returns the chosen namespaces by id, without the default one. */
-    private Map<String, Namespace> listed(RemoteServer server) throws RemoteException, InterruptedException {
+    private Map<String, Namespace> listed(Inventory side) throws RemoteException, InterruptedException {
         Map<String, Namespace> listed = new TreeMap<>();
-        new Catalog(server).namespaces().forEach(namespace -> listed.put(namespace.id(), namespace));
+        side.namespaces().forEach(namespace -> listed.put(namespace.id(), namespace));
         listed.remove(ServiceKey.DEFAULT_NAMESPACE);
         if (!options.namespaces().isEmpty()) {
             listed.keySet().retainAll(options.namespaces());
@@ -142,26 +130,23 @@ final class Namespaces {
         return listed;
     }
 
-    private static Map<String, String> fields(RemoteServer server, Namespace namespace)
+    private static Map<String, String> fields(Inventory side, Namespace namespace)
             throws RemoteException, InterruptedException {
-        String description = server.product() == Product.NACOS_1
-                ? Json.text(
-                        server.call(Call.get(V1).with("show", "all").with("namespaceId", namespace.id())),
-                        "namespaceDesc")
-                : namespace.description();
+        String description = side.description(namespace);
         return Map.of("namespaceName", namespace.name().strip(), "namespaceDesc", description.strip());
     }
 
     private void write(String id, Map<String, String> fields, boolean exists)
             throws RemoteException, InterruptedException {
+        RemoteServer server = target.server();
         Call call =
-                Call.of(exists ? "PUT" : "POST", target.speaksV3() ? V3 : V1).with(fields);
-        if (target.speaksV3()) {
-            target.call(call.with("namespaceId", id));
+                Call.of(exists ? "PUT" : "POST", server.speaksV3() ? V3 : V1).with(fields);
+        if (server.speaksV3()) {
+            server.call(call.with("namespaceId", id));
         } else if (exists) {
-            target.call(call.with("namespace", id).with("namespaceShowName", fields.getOrDefault("namespaceName", id)));
+            server.call(call.with("namespace", id).with("namespaceShowName", fields.getOrDefault("namespaceName", id)));
         } else {
-            target.call(call.with("customNamespaceId", id));
+            server.call(call.with("customNamespaceId", id));
         }
     }
 }

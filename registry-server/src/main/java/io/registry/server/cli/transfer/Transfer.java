@@ -1,5 +1,6 @@
 package io.registry.server.cli.transfer;
 
+import io.registry.server.cli.dump.Dump;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Namespace;
@@ -10,9 +11,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Copies from a source to a target. The source is only read. Nacos as the target can take namespaces and entries only.
@@ -21,7 +24,7 @@ import java.util.function.Consumer;
  */
 public final class Transfer implements AutoCloseable {
 
-    private final RemoteServer source;
+    private final Inventory source;
     private final RemoteServer target;
     private final Options options;
     private final Consumer<String> out;
@@ -32,13 +35,24 @@ public final class Transfer implements AutoCloseable {
 
     /** Sends each line of output to {@code out}, from several threads. */
     public Transfer(RemoteServer source, RemoteServer target, Options options, Consumer<String> out) {
+        this(new ServerInventory(source), target, options, out);
+    }
+
+    /** Imports from a dump. The options must ask for neither services nor history, and it cannot be followed. */
+    public Transfer(Dump dump, String fileName, RemoteServer target, Options options, Consumer<String> out) {
+        this(new DumpInventory(dump, fileName), target, options, out);
+    }
+
+    private Transfer(Inventory source, RemoteServer target, Options options, Consumer<String> out) {
         this.source = source;
         this.target = target;
         this.options = options;
         this.out = out;
-        this.marks = new Marks(source, target, options);
-        this.namespaces = new Namespaces(source, target, options, marks);
-        this.entries = new Entries(new ConfigClient(source), new ConfigClient(target), options, marks);
+        this.marks = options.imports()
+                ? new Marks(target, source.address(), options)
+                : new Marks(Objects.requireNonNull(source.server()), target.address(), options);
+        this.namespaces = new Namespaces(source, new ServerInventory(target), options, marks);
+        this.entries = new Entries(source, new ConfigClient(target), options, marks);
     }
 
     /** Copies, compares and prints the report. Returns whether the target has every item. */
@@ -55,8 +69,21 @@ public final class Transfer implements AutoCloseable {
         Pass comparison = walk(false);
         marks.refill(false);
         marks.notes().forEach(comparison::note);
-        boolean withNacos = source.product() != target.product();
-        return new Report(copying, comparison, options, withNacos).print(out);
+        source.notes(options).forEach(comparison::note);
+        return new Report(copying, comparison, options, releasesNotCompared()).print(out);
+    }
+
+    /** Returns the empty text if all are compared. */
+    private String releasesNotCompared() {
+        if (source.server() == null) {
+            return "gray releases";
+        }
+        if (!source.isNacos() && !entries.target().isNacos()) {
+            return "";
+        }
+        return options.imports()
+                ? "tagged texts that Nacos's history does not name"
+                : "gray releases that only Nacos has";
     }
 
     /** Returns whether the target had entries in an earlier run, and now has none in any namespace. */
@@ -84,7 +111,9 @@ public final class Transfer implements AutoCloseable {
     }
 
     private Pass pass(boolean writes) {
-        return new Pass(writes, options, marks, List.of(source, target), workers, out);
+        List<RemoteServer> servers = Stream.concat(Stream.ofNullable(source.server()), Stream.of(target))
+                .toList();
+        return new Pass(writes, options, marks, servers, workers, out);
     }
 
     private Pass walk(boolean writes) throws IOException, InterruptedException {
@@ -96,7 +125,7 @@ public final class Transfer implements AutoCloseable {
             marks.save();
         }
         if (parts.contains(Options.Part.SERVICES)) {
-            new Services(new Catalog(source), new Catalog(target), pass).settle(ids);
+            new Services(new Catalog(Objects.requireNonNull(source.server())), new Catalog(target), pass).settle(ids);
             marks.save();
         }
         if (parts.contains(Options.Part.USERS)) {

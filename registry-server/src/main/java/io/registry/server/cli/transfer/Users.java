@@ -13,7 +13,6 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
-import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +24,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Copies users with the hashes of their passwords, then their roles, then the permissions of the roles. */
-record Users(RemoteServer source, RemoteServer target, Pass pass) {
+record Users(Inventory source, RemoteServer target, Pass pass) {
 
     /** The target computes a hash for each user, and logins wait for the same processors. */
     private static final int USER_THREADS = 2;
@@ -55,9 +54,9 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
 
     private void settleUsers(Set<String> taken) throws IOException, InterruptedException {
         Map<String, String> theirs = new TreeMap<>();
-        hashes(source)
+        source.hashes()
                 .forEach((name, hash) -> theirs.put(nameAtTarget(name), isOfDirectory(name) ? NO_PASSWORD : hash));
-        Map<String, String> ours = hashes(target);
+        Map<String, String> ours = new ServerInventory(target).hashes();
         if (theirs.containsValue(NO_PASSWORD)) {
             target
                     .list(
@@ -117,18 +116,6 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
         pass.forgetAbsent(kind, "", any -> !theirs.isEmpty());
     }
 
-    private static Map<String, String> hashes(RemoteServer server) throws RemoteException, InterruptedException {
-        boolean own = server.product() == Product.REGISTRY;
-        Map<String, String> hashes = new TreeMap<>();
-        server.list(
-                        own ? Call.get("v3/auth/user/hash/list") : list(server, "user"),
-                        row -> Map.entry(
-                                Json.required(row, "username"), Json.text(row, own ? "passwordHash" : "password")),
-                        Map.Entry::getKey)
-                .forEach(user -> hashes.put(user.getKey(), user.getValue()));
-        return hashes;
-    }
-
     /**
      * A user of the same name with another password may be another person, and gets no role.
      *
@@ -138,9 +125,9 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
     private void settleRoles(Set<String> taken, Set<String> foreign, Set<String> given)
             throws IOException, InterruptedException {
         List<String> fields = List.of("role", "username");
-        Set<Map<String, String>> ours = new HashSet<>(rows(target, "role", fields));
+        Set<Map<String, String>> ours = new HashSet<>(new ServerInventory(target).grants("role", fields));
         Set<Map<String, String>> theirs = new HashSet<>();
-        for (Map<String, String> row : rows(source, "role", fields)) {
+        for (Map<String, String> row : source.grants("role", fields)) {
             row.computeIfPresent("username", (field, name) -> nameAtTarget(name));
             theirs.add(row);
         }
@@ -188,8 +175,8 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
 
     private void settlePermissions(Set<String> foreign, Set<String> given) throws IOException, InterruptedException {
         List<String> fields = List.of("role", "resource", "action");
-        Set<Map<String, String>> ours = new HashSet<>(rows(target, "permission", fields));
-        Set<Map<String, String>> theirs = new HashSet<>(rows(source, "permission", fields));
+        Set<Map<String, String>> ours = new HashSet<>(new ServerInventory(target).grants("permission", fields));
+        Set<Map<String, String>> theirs = new HashSet<>(source.grants("permission", fields));
         Set<String> roles = new HashSet<>(given);
         target.call(Call.get("v3/auth/role/search")).forEach(role -> roles.add(role.asString("")));
         pass.each(Item.Kind.PERMISSION, theirs, Workers.THREADS, row -> {
@@ -224,33 +211,17 @@ record Users(RemoteServer source, RemoteServer target, Pass pass) {
 
     /** An equal text may grant other things here. */
     private void noteOtherMeaning(Item item, String resource) {
-        if (source.product() == Product.REGISTRY) {
+        if (!source.isNacos()) {
             return;
         }
         String namespace = resource.split(":", 2)[0];
-        if (!source.speaksV3() && Glob.fits(namespace, ServiceKey.DEFAULT_NAMESPACE) && !Glob.fits(namespace, "")) {
+        if (!source.hasPublicAsDefault()
+                && Glob.fits(namespace, ServiceKey.DEFAULT_NAMESPACE)
+                && !Glob.fits(namespace, "")) {
             pass.note(item + " grants more here: it covers the default namespace, which Nacos spells as an empty one");
         }
         if (EXPRESSION.matcher(resource).find()) {
             pass.note(item + " grants less here: Nacos reads it as a regular expression, and here only * is special");
         }
-    }
-
-    private static List<Map<String, String>> rows(RemoteServer server, String what, List<String> fields)
-            throws RemoteException, InterruptedException {
-        return server.list(
-                list(server, what),
-                row -> {
-                    Map<String, String> values = new TreeMap<>();
-                    fields.forEach(field -> values.put(field, Json.text(row, field)));
-                    return values;
-                },
-                row -> row);
-    }
-
-    private static Call list(RemoteServer server, String what) {
-        return server.speaksV3()
-                ? Call.get("v3/auth/" + what + "/list")
-                : Call.get("v1/auth/" + what + "s").with("search", "accurate");
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Copies the persistent state of one running registry to another, for the commands {@code import} and {@code export}.
+ * Copies the persistent state of a running registry or a dump to another registry, for the commands {@code import} and {@code export}.
  * Each {@link Pass} reads both sides, so a run can be interrupted and repeated. The {@link Marks} at the server tell which
  * side has changed an item, and {@link Change} decides what is copied.
  */

@@ -237,7 +237,7 @@ class ConfigArchiveTest {
     @Test
     void theRefusalOfADumpNamesTheWay() {
         assertThatThrownBy(() -> read("INSERT INTO config_info VALUES (1);".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("docs/reference/import.md#from-a-database-dump");
+                .hasMessageContaining("registry import --from=FILE");
     }
 
     @Test

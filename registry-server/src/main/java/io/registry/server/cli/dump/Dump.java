@@ -1,0 +1,101 @@
+package io.registry.server.cli.dump;
+
+import io.registry.server.cli.shell.CommandFailure;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+
+/** The database of Nacos, as it would be after loading a dump. */
+public final class Dump {
+
+    private final Map<String, Table> tables;
+    private final SortedMap<String, Long> unread = new TreeMap<>();
+
+    private Dump(Map<String, Map<String, Table>> databases) throws CommandFailure {
+        String chosen = databaseOfNacos(databases);
+        tables = databases.getOrDefault(chosen, Map.of());
+        databases.forEach((database, ofDatabase) -> ofDatabase.forEach((name, table) -> {
+            boolean elsewhere = !database.equals(chosen);
+            if (table.size() > 0 && (elsewhere || table.kind == null)) {
+                unread.merge(elsewhere ? "other databases" : name, table.size(), Long::sum);
+            }
+        }));
+    }
+
+    /**
+     * Reads SQL, which may be gzipped, to its end.
+     *
+     * @throws CommandFailure with the line and the cause, for what it does not understand
+     */
+    public static Dump read(InputStream file) throws IOException {
+        InputStream in = new BufferedInputStream(file);
+        if (start(in).startsWith("1f8b")) {
+            in = gunzip(in);
+        }
+        String start = start(in);
+        if (start.matches("504b0304|425a68..|fd377a58|28b52ffd|377abcaf|52617221")) {
+            throw new CommandFailure("packed with zip, bzip2, xz or the like (expected: SQL, plain or gzipped)");
+        }
+        Charset charset = start.matches("(fffe|..00).*")
+                ? StandardCharsets.UTF_16LE
+                : start.matches("(feff|00).*") ? StandardCharsets.UTF_16BE : StandardCharsets.ISO_8859_1;
+        Tokens tokens = new Tokens(
+                new InputStreamReader(in, charset.newDecoder()), !charset.equals(StandardCharsets.ISO_8859_1));
+        return new Dump(new Statements(tokens).read());
+    }
+
+    private static InputStream gunzip(InputStream in) throws CommandFailure {
+        try {
+            InputStream unpacked = new BufferedInputStream(new GZIPInputStream(in));
+            start(unpacked);
+            return unpacked;
+        } catch (IOException e) {
+            throw new CommandFailure("the gzip file is cut off or damaged (expected: a whole dump)");
+        }
+    }
+
+    /** Returns the next four bytes in hexadecimal, without consuming them. */
+    private static String start(InputStream in) throws IOException {
+        in.mark(4);
+        String start = HexFormat.of().formatHex(in.readNBytes(4));
+        in.reset();
+        return start;
+    }
+
+    private static String databaseOfNacos(Map<String, Map<String, Table>> databases) throws CommandFailure {
+        SortedMap<String, Table> found = new TreeMap<>();
+        databases.forEach((database, tables) ->
+                found.compute(database, (same, none) -> tables.get(NacosTable.CONFIG_INFO.toString())));
+        if (found.values().stream().anyMatch(table -> table.size() > 0)) {
+            found.values().removeIf(table -> table.size() == 0);
+        }
+        if (found.size() != 1) {
+            throw new CommandFailure((found.isEmpty()
+                            ? "no table config_info"
+                            : "a table config_info in each of the databases " + String.join(", ", found.keySet()))
+                    + " (expected: a MySQL dump of one Nacos)");
+        }
+        return found.firstKey();
+    }
+
+    /** Returns the columns that are read, by name. {@code NULL} is the empty text. */
+    public Collection<Map<String, String>> rows(NacosTable kind) {
+        Table table = tables.get(kind.toString());
+        return table == null ? List.of() : table.rows.values();
+    }
+
+    /** Returns how many rows each of the other tables has. */
+    public SortedMap<String, Long> unread() {
+        return unread;
+    }
+}
