@@ -1,5 +1,6 @@
 /** @import {Call, Result} from '../types.js' */
 /** @import {Entry} from '../types/entry.js' */
+/** @import {Member} from '../parts/zip.js' */
 /** @import {Changed, ImportReport, Malformed, Name, Preview} from '../types/entries.js' */
 import {announce, openDialog, propose} from '../action.js';
 import {send} from '../api.js';
@@ -11,12 +12,15 @@ import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
 import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
+import {zip} from '../parts/zip.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {language, t} from '../text.js';
 import {button, card, command, figures, heading, icon, linkButton, loaded, notice, pager, table} from '../ui.js';
+import {copyable, filter, filters} from '../ui.js';
 
 /** The server closes the connection of a larger upload, so the browser would not see its refusal. */
 const BYTES_MAX = 32 << 20;
+const DEFAULT_GROUP = 'DEFAULT_GROUP';
 const KINDS = /** @type {const} */ ([
   ['changed', 'warn'],
   ['added', 'good'],
@@ -26,33 +30,42 @@ const KINDS = /** @type {const} */ ([
 
 /**
  * @typedef {ImportReport & {atMillis: number}} Report With a time before the import.
- * @typedef {{file: File, namespaceId?: string, preview?: Result<Preview>, report?: Report}} Upload
+ * @typedef {{file: File, loose?: Member[], group?: string}} Choice For plain files, `file` is their archive for a group.
+ * @typedef {Choice & {namespaceId?: string, preview?: Result<Preview>, report?: Report}} Upload
  *   The chosen archive, and what is known of it in one namespace.
  */
 
 /** @type {Upload | undefined} */
 let upload;
 
+/** The name of a chosen SQL dump, which only the command line reads. */
+let dump = '';
+
 /** A preview that has been out of sight is stale. */
-const keepOnlyFile = () => (upload = upload && !upload.report ? {file: upload.file} : undefined);
+const keepOnlyFile = () => (upload = upload && !upload.report ? {file: upload.file, loose: upload.loose} : undefined);
 
 addEventListener('hashchange', () => route().screen === 'import' || keepOnlyFile());
+addEventListener('hashchange', () => route().screen === 'import' || (dump = ''));
 addEventListener('session', keepOnlyFile);
 addEventListener('handover', () => (upload = undefined));
 
 export function view() {
   const namespaceId = chosenNamespace();
-  if (upload && upload.namespaceId !== namespaceId) upload = previewed(upload.file, namespaceId);
+  const group = route().params.groupName || DEFAULT_GROUP;
+  if (upload?.loose && upload.group !== group) upload = packed(upload.loose, group);
+  if (upload && upload.namespaceId !== namespaceId) upload = previewed(upload, namespaceId);
   const current = upload;
   return [
     heading(t('import.title'), t('import.lead', namespaceName(namespaceId)), nothing, [
       [t('configuration'), link('configuration')],
     ]),
     html`<label class="drop ${current ? 'chosen' : ''}">
-      ${icon('upload')}<strong>${current?.file.name ?? t('import.choose')}</strong>
+      ${icon('upload')}<strong>${current ? title(current) : t('import.choose')}</strong>
       <span>${t(current ? 'import.another' : 'import.formats')}</span>
-      <input type="file" accept=".zip,application/zip" @change=${choose} />
+      <input type="file" multiple @change=${choose} />
     </label>`,
+    dump ? [notice('plain', t('import.dump')), copyable(dumpCommand())] : nothing,
+    current?.loose ? filters(filter('groupName', t('import.group'), DEFAULT_GROUP)) : nothing,
     current &&
       (current.report
         ? result(current.report)
@@ -70,19 +83,47 @@ const worded = (preview = {}) =>
 /** @param {Event} event */
 async function choose(event) {
   const input = /** @type {HTMLInputElement} */ (event.target);
-  const file = input.files?.[0];
-  if (!file) return;
+  const chosen = [...(input.files ?? [])];
+  if (!chosen.length) return;
+  dump = chosen.find(file => /\.sql(\.(gz|bz2|xz|zip|zst))?$/i.test(file.name))?.name ?? '';
   try {
-    // A copy, so that the import sends the very bytes of the preview.
-    upload = {file: file.size > BYTES_MAX ? file : new File([await file.arrayBuffer()], file.name)};
+    upload = dump ? undefined : await copied(chosen);
   } catch (error) {
     announce(notice('bad', String(error)));
   }
   // Otherwise choosing the same file again, after mending it, would go unnoticed.
   input.value = '';
-  location.replace(link('import'));
+  location.replace(link('import', {groupName: route().params.groupName}));
   redraw();
 }
+
+/** A copy, so that the import sends the very bytes of the preview. @param {File[]} chosen @returns {Promise<Choice>} */
+async function copied(chosen) {
+  const all = new File(chosen, chosen[0]?.name ?? '');
+  if (all.size > BYTES_MAX) return {file: all};
+  if (chosen.length === 1 && (/\.zip$/i.test(all.name) || (await all.slice(0, 4).text()) === 'PK\x03\x04')) {
+    return {file: new File([await all.arrayBuffer()], all.name)};
+  }
+  const loose = chosen.map(async file => ({name: file.name, bytes: new Uint8Array(await file.arrayBuffer())}));
+  return {file: all, loose: await Promise.all(loose)};
+}
+
+/** @param {Member[]} loose @param {string} group @returns {Choice} */
+function packed(loose, group) {
+  // The server refuses the escaped name, but would take a slash for a directory around the group.
+  const directory = group.replace(/[/\\]/g, encodeURIComponent);
+  const members = loose.map(({name, bytes}) => ({
+    name: /^\.meta(data)?\.yml$/.test(name) ? name : `${directory}/${name}`,
+    bytes,
+  }));
+  return {file: zip(members, `${directory}.zip`), loose, group};
+}
+
+/** @param {Choice} choice */
+const title = ({file, loose = []}) => (loose.length > 1 ? t('import.files', loose.length) : (loose[0] ?? file).name);
+
+const dumpCommand = () =>
+  `registry import --from=${/^[\w.-]+$/.test(dump) ? dump : 'FILE'} --server=${location.origin}`;
 
 /** @param {Upload} of @returns {Call} */
 const previewCall = ({file, namespaceId}) => ({
@@ -92,10 +133,10 @@ const previewCall = ({file, namespaceId}) => ({
   file,
 });
 
-/** @param {File} file @param {string} namespaceId */
-function previewed(file, namespaceId) {
+/** @param {Choice} choice @param {string} namespaceId */
+function previewed({file, loose, group}, namespaceId) {
   /** @type {Upload} */
-  const started = {file, namespaceId};
+  const started = {file, loose, group, namespaceId};
   if (file.size > BYTES_MAX) return {...started, preview: {failure: {status: 413, message: t('import.tooLarge')}}};
   void send(previewCall(started)).then(preview => {
     started.preview = preview;
@@ -233,14 +274,15 @@ function showChange(row) {
 }
 
 /** @param {Upload} shown */
-function start({file, namespaceId = ''}) {
+function start(shown) {
+  const {file, namespaceId = ''} = shown;
   // The preview on the screen may be hours old, and must not hide an entry that would be replaced.
-  const current = (upload = previewed(file, namespaceId));
+  const current = (upload = previewed(shown, namespaceId));
   const preview = () => current.preview?.data;
   const atMillis = Date.now();
   propose({
     title: t('import.title'),
-    subject: t('import.into', file.name, namespaceName(namespaceId)),
+    subject: t('import.into', title(shown), namespaceName(namespaceId)),
     need: configPermission('operate', {namespaceId}),
     fields: [
       policyField(() => Boolean(preview()?.changed.length)),

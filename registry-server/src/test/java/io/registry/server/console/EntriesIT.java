@@ -16,6 +16,7 @@ import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,6 +130,32 @@ class EntriesIT extends BrowserSuite {
         page.getByLabel("difference in line 1").check();
         tab.click("Copy 1 selected to stage").confirm().sees("Done: Copy to stage");
         assertThat(entries.field("stage", "G/a.yaml", "content")).startsWith("db: live\n");
+    }
+
+    @Test
+    void plainFilesAreImportedIntoAGroupAndADumpGetsItsCommand() throws IOException {
+        entries.publish("loose", "SHOP/flags", "a=1", "");
+        tab.go("import?namespaceId=loose");
+        page.locator("[type=file]").setInputFiles(plain("ry_config.sql", "INSERT INTO config_info VALUES (1);"));
+        tab.sees("registry import --from=ry_config.sql");
+
+        page.locator("[type=file]").setInputFiles(new FilePayload[] {
+            plain("cart.yaml", "name: 订单\r\n"), plain("flags", "a=2"), plain("README.md", "Copy these.")
+        });
+        tab.sees("3 files").seesRow("cart.yaml", "DEFAULT_GROUP").checkAccessibility("import-files");
+        page.getByLabel("Into the group").fill("a/b");
+        counts(tab, 0, 0, 0, 3);
+        page.getByLabel("Into the group").fill("SHOP");
+        counts(tab, 1, 1, 0, 1);
+        tab.click("Import…").sees("Creates 1 entry").confirm().sees("The import is complete");
+
+        assertThat(entries.field("loose", "SHOP/cart.yaml", "content")).isEqualTo("name: 订单\r\n");
+        assertThat(entries.field("loose", "SHOP/cart.yaml", "type")).isEqualTo("yaml");
+        assertThat(entries.field("loose", "SHOP/flags", "content")).isEqualTo("a=1");
+    }
+
+    private static FilePayload plain(String name, String text) {
+        return new FilePayload(name, "text/plain", text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
