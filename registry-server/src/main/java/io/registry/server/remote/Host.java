@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +98,11 @@ final class Host {
         HttpClient.Builder builder = Endpoint.http(usesTls()).proxy(HttpClient.Builder.NO_PROXY);
         byName.executor().ifPresent(builder::executor);
         if (usesTls()) {
-            builder.sslContext(NamedTls.context(byName.sslContext(), named().host()));
+            String name = named().host();
+            // For a URL with an IP, Java 25 takes SNI only from these parameters. SNI has no final dot.
+            SSLParameters parameters = byName.sslParameters();
+            parameters.setServerNames(List.of(new SNIHostName(name.replaceFirst("\\.$", ""))));
+            builder.sslContext(NamedTls.context(byName.sslContext(), name)).sslParameters(parameters);
         }
         return builder.build();
     }
