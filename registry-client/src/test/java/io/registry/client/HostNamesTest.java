@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.BasicAuthenticator;
 import com.sun.net.httpserver.HttpServer;
 import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
@@ -14,8 +15,10 @@ import io.registry.proto.codec.Answers;
 import io.registry.proto.codec.ConfigAnswers;
 import io.registry.proto.payload.PayloadError;
 import java.io.IOException;
+import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -111,6 +114,17 @@ class HostNamesTest {
 
             assertThat(full.received("ConnectionSetupRequest")).isNotEmpty();
             assertThat(unready.requests("ServerCheckRequest")).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aRefusedSetUpIsNamedBesideTheAddressesThatAreDown() {
+        grpc(FIRST).refuseSetups();
+
+        for (int start = 0; start < STARTS; start++) {
+            try (ConfigService config = client("cluster.test").buildConfig()) {
+                assertThatThrownBy(() -> config.getConfig("app.yaml")).hasMessageContaining("RESOURCE_EXHAUSTED");
+            }
         }
     }
 
@@ -232,6 +246,36 @@ class HostNamesTest {
         } finally {
             ProxySelector.setDefault(before);
         }
+    }
+
+    @Test
+    void theAuthenticatorOfTheJvmAnswersAGatewayThatChallengesAWrite() throws IOException {
+        HttpServer gateway = http(FIRST, 200, "ok");
+        gateway.createContext("/nacos", exchange -> {
+                    requests.add(exchange.getRequestMethod());
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                })
+                .setAuthenticator(new BasicAuthenticator("gateway") {
+                    @Override
+                    public boolean checkCredentials(String user, String password) {
+                        return user.equals("me") && password.equals("secret");
+                    }
+                });
+        Authenticator before = Authenticator.getDefault();
+        Authenticator.setDefault(new Authenticator() {
+            @Override
+            protected PasswordAuthentication getPasswordAuthentication() {
+                return new PasswordAuthentication("me", "secret".toCharArray());
+            }
+        });
+        try (NamingService naming = overHttp()) {
+            registerPersistent(naming);
+        } finally {
+            Authenticator.setDefault(before);
+        }
+
+        assertThat(requests).containsExactly("POST");
     }
 
     /** Without a disk copy, a read throws as soon as the client concludes that there is an outage. */

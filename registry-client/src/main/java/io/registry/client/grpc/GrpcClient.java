@@ -391,7 +391,7 @@ public final class GrpcClient {
         if (refused != null && !refused.others().isEmpty()) {
             log.debug("cannot set up, trying the other addresses: server={} cause={}", server, cause);
             abandonAttempt();
-            search(server, 1, same -> checks.checkOthers(refused));
+            search(server, 1, same -> checks.checkOthers(refused, cause));
             return;
         }
         if (moving) {

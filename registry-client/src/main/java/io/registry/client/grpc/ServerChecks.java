@@ -72,9 +72,12 @@ final class ServerChecks {
         return result;
     }
 
-    /** Goes on with the other addresses of a server whose set-up has failed; see {@link #check}. */
-    CompletableFuture<Checked> checkOthers(Checked failed) {
-        return checkAll(failed.connection().server(), failed.others());
+    /** Goes on with the other addresses of a server whose set-up has failed, and keeps that cause; see {@link #check}. */
+    CompletableFuture<Checked> checkOthers(Checked failed, String cause) {
+        ServerAddress server = failed.connection().server();
+        return Outcome.mapFailure(
+                checkAll(server, failed.others()),
+                failure -> failure == null ? null : new Failure(server, cause + "; " + failure.getMessage()));
     }
 
     private void find(ServerAddress server, CompletableFuture<Checked> result) {

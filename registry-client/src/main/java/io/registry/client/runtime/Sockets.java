@@ -10,6 +10,7 @@ import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.http.HttpHeaders;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Authenticator;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -126,7 +127,9 @@ final class Sockets implements Network {
         }
         Callable<SSLSocketFactory> tls = call.tls();
         HttpURLConnection connection = HttpConnections.open(
-                uri.toURL(), call.address(), tls != null && uri.getScheme().equals("https") ? tls.call() : null);
+                uri.toURL(),
+                call.address(),
+                tls != null && uri.getScheme().equalsIgnoreCase("https") ? tls.call() : null);
         open.set(connection);
         boolean connected = false;
         try {
@@ -142,17 +145,19 @@ final class Sockets implements Network {
             if (call.bearer() != null) {
                 connection.setRequestProperty("Authorization", "Bearer " + call.bearer());
             }
-            boolean writes = !call.method().equals("GET");
+            // Unless it streams a request, the JDK sends it again when the server hangs up. But it cannot then answer a
+            // proxy that asks for the application's password.
+            boolean streams =
+                    call.form() != null || (!call.method().equals("GET") && Authenticator.getDefault() == null);
             byte[] form = Objects.requireNonNullElse(call.form(), "").getBytes(StandardCharsets.UTF_8);
-            if (writes) {
-                // Also without a form: unless it streams a request, the JDK sends it again when the server hangs up.
+            if (streams) {
                 connection.setDoOutput(true);
                 connection.setFixedLengthStreamingMode(form.length);
                 connection.setRequestProperty("Content-Type", "application/x-www-form-urlencoded;charset=UTF-8");
             }
             connection.connect();
             connected = true;
-            if (writes) {
+            if (streams) {
                 connection.getOutputStream().write(form);
             }
             int status = connection.getResponseCode();
