@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.raft.disk.LogFiles;
 import io.registry.server.raft.disk.UnusableLogException;
+import io.registry.server.testkit.Program;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.FileSystemUtils;
 
 /** What a crash or a bad disk does to the open file of a log that Ratis has written. */
@@ -134,6 +137,26 @@ class LogFilesTest {
                 .hasMessageContaining(" at offset " + offsets.get(10) + " ");
     }
 
+    /** A batch of which a power cut has lost the first or the second page, and kept the later ones. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theCommandInTheMessageMendsATornBatch(int lostPage) throws IOException {
+        int end = offsets.get(offsets.size() - 1);
+        ByteBuffer torn = ByteBuffer.allocate(end + (64 << 10)).put(whole, 0, end);
+        for (int i = 0; i < 4; i++) {
+            torn.put(entry(1_000_000 + i, 10_000));
+        }
+        Arrays.fill(torn.array(), end + lostPage * 4096, end + (lostPage + 1) * 4096, (byte) 0);
+        String command = "truncate -s " + end + " '" + file + "'";
+
+        assertThatThrownBy(() -> check(torn.array()))
+                .hasMessageContainingAll("copy the data directory", command, "loses acknowledged writes");
+        assertThat(file).as("left as it was found").hasBinaryContent(torn.array());
+
+        assertThat(Program.assume("sh").output("-c", command)).isEmpty();
+        assertOpens();
+    }
+
     @Test
     void aDamagedMarkStopsTheStart() throws IOException {
         byte[] damaged = whole.clone();
@@ -162,7 +185,8 @@ class LogFilesTest {
 
         assertThatThrownBy(() -> LogFixture.open(directory))
                 .hasRootCauseInstanceOf(UnusableLogException.class)
-                .hasMessageContaining("the log is damaged: " + closed.get(0));
+                .hasMessageContaining("the log is damaged: " + closed.get(0))
+                .hasMessageNotContaining("truncate");
     }
 
     private void check(byte[] bytes) throws IOException {

@@ -129,7 +129,7 @@ public final class LogFiles {
 
     private static void checkClosed(Path file, Scan scan) throws IOException {
         if (scan.end() < scan.used()) {
-            throw damaged(file, scan.end());
+            throw damaged(file, scan.end(), "");
         }
     }
 
@@ -139,7 +139,14 @@ public final class LogFiles {
             return;
         }
         if (!scan.isTorn(end)) {
-            throw damaged(file, end);
+            // A power cut can lose some pages of an unacknowledged batch and keep later ones. A bad disk looks the
+            // same.
+            throw damaged(
+                    file,
+                    end,
+                    ". After a power cut, a standalone server can instead keep all entries before the damage: copy the"
+                            + " data directory, run \"truncate -s " + end + " '" + file + "'\", and start again. That"
+                            + " drops all later entries, so it loses acknowledged writes if the damage has another cause");
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(end);
@@ -153,9 +160,9 @@ public final class LogFiles {
                 scan.used() - end);
     }
 
-    private static UnusableLogException damaged(Path file, int offset) {
+    private static UnusableLogException damaged(Path file, int offset, String otherRemedy) {
         return new UnusableLogException("the log is damaged: " + file + " at offset " + offset
-                + " (expected: a whole entry; " + UnusableLogException.REMEDY + ")");
+                + " (expected: a whole entry; " + UnusableLogException.REMEDY + ")" + otherRemedy);
     }
 
     private static final class Scan {
