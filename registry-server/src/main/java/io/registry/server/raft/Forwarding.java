@@ -76,9 +76,14 @@ final class Forwarding {
             state.compareAndSet(State.OFFERED, State.WAITING);
         }
 
-        void expire() {
+        /** {@code slowDisk} is empty unless a disk is the cause. */
+        void expire(String slowDisk) {
             boolean offered = state.getAndSet(State.EXPIRED) == State.OFFERED;
-            answer.completeExceptionally(offered ? Refusal.unknown() : Refusal.noLeader());
+            if (slowDisk.isEmpty()) {
+                answer.completeExceptionally(offered ? Refusal.unknown() : Refusal.noLeader());
+            } else {
+                answer.completeExceptionally(Refusal.slowDisk(slowDisk, offered));
+            }
         }
     }
 
@@ -99,7 +104,7 @@ final class Forwarding {
 
     CompletableFuture<CommandResult> propose(byte[] entry) {
         Proposal proposal = new Proposal(entry);
-        var timer = loop.after(TIMEOUT, proposal::expire);
+        var timer = loop.after(TIMEOUT, () -> proposal.expire(group.slowDisk(log.member())));
         submitLocally(proposal);
         return proposal.answer.whenComplete((done, failure) -> timer.cancel());
     }

@@ -15,6 +15,7 @@ import io.registry.server.raft.port.RaftPortMessages.Status;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,16 +60,21 @@ final class Group implements Closeable {
     private final String cluster;
     private final GroupConfig group;
     private final GroupMembership membership;
+    private final LongSupplier nanos;
     private volatile List<String> wanted = List.of();
     private volatile String waitingFor = "";
     private List<String> listed = List.of();
     private volatile boolean stopping;
+    private volatile @Nullable SlowDisk slowLeader;
+
+    private record SlowDisk(String description, long heardNanos) {}
 
     Group(RaftConfig config, GroupConfig group, GroupMembership membership, LongSupplier nanos) {
         this.self = config.self();
         this.cluster = config.cluster();
         this.group = group;
         this.membership = membership;
+        this.nanos = nanos;
         this.foreignNodes = new ForeignNodes(self, membership::known, nanos);
         this.clients = new RaftPortClients(group.secret(), group.tls(), foreignNodes);
     }
@@ -297,7 +304,30 @@ final class Group implements Closeable {
         Outcome outcome = RaftPortMessages.outcomes(
                         clients.to(address).call(RaftPortMessages.COMMIT_INDEX, new byte[exact ? 1 : 0], HELLO_MILLIS))
                 .get(0);
-        return outcome.code().isEmpty() ? OptionalLong.of(outcome.index()) : OptionalLong.empty();
+        if (!outcome.code().isEmpty()) {
+            return OptionalLong.empty();
+        }
+        if (!outcome.message().isEmpty()) {
+            slowLeader = new SlowDisk(outcome.message(), nanos.getAsLong());
+        }
+        return OptionalLong.of(outcome.index());
+    }
+
+    /** Describes this member's disk if it is slow; otherwise empty. Thread-safe. */
+    String ownSlowDisk(@Nullable RaftMember local) {
+        Duration lag = local == null ? Duration.ZERO : local.syncs().lag();
+        return lag.compareTo(SyncLag.SLOW) < 0
+                ? ""
+                : "the disk of member " + self.http() + " is too slow: the Raft log has waited " + lag.toMillis()
+                        + " ms for a sync";
+    }
+
+    /** Describes the disk, this member's or the leader's, that has held up a write which times out now; empty if none has. */
+    String slowDisk(@Nullable RaftMember local) {
+        SlowDisk leader = slowLeader;
+        return leader != null && nanos.getAsLong() - leader.heardNanos() < Forwarding.TIMEOUT.toNanos()
+                ? leader.description()
+                : ownSlowDisk(local);
     }
 
     /** Returns a node's status. One that is too old to report it is presumed to have room. */

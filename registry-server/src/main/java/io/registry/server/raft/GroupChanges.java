@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,17 +149,22 @@ final class GroupChanges {
         }
     }
 
-    /** Hands the lead to a member whose disk has room, if there is one. */
-    void yieldToMemberWithRoom(RaftMember leader) {
+    /**
+     * Hands the lead to a member whose disk has room, if there is one.
+     *
+     * @param eligible selects the members that may take over
+     * @param trouble what is wrong with the disk of this member
+     */
+    void yieldForDisk(RaftMember leader, Predicate<NodeId> eligible, String trouble) {
         try {
             exclusively(leader, () -> {
                 List<NodeId> roomy = leader.members().stream()
-                        .filter(each -> !leader.is(each.id()) && canSucceed(each))
+                        .filter(each -> !leader.is(each.id()) && eligible.test(each.id()) && canSucceed(each))
                         .map(ClusterMember::id)
                         .toList();
                 if (!roomy.isEmpty()) {
                     leader.transferLeadership(roomy);
-                    LOG.info("leadership transferred, because the disk of this member has no room");
+                    LOG.info("leadership transferred, because the disk of this member {}", trouble);
                 }
             });
         } catch (IOException | RegistryException e) {

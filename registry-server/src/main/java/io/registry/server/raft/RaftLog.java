@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -64,6 +65,9 @@ public final class RaftLog implements PersistentLog {
 
     /** The interval between checks of the log, the disk and the membership. */
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+
+    /** Short enough that the followers learn of a leader's slow disk before their writes time out. */
+    private static final Duration SYNCS_INTERVAL = Duration.ofMillis(200);
 
     /** A starting member serves its local state once it has seen no leader for this time. */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(30);
@@ -166,6 +170,7 @@ public final class RaftLog implements PersistentLog {
             ready.completeExceptionally(Refusal.root(e));
             return ready;
         }
+        watchSyncsLater();
         blocking.execute(() -> attempt(() -> {
             GroupParts.checkDirectory(config);
             continuity.checkUnmarked(group != null && membership.includesSelf());
@@ -281,6 +286,38 @@ public final class RaftLog implements PersistentLog {
         later(delay, () -> watch(erases ? delay : sinceErasure.plus(delay)));
     }
 
+    /** Not on the blocking executor, which syncs too and so stalls with the disk. */
+    private void watchSyncsLater() {
+        var unused = loop.after(SYNCS_INTERVAL, () -> {
+            try {
+                if (!closed) {
+                    peers.execute(this::watchSyncs);
+                }
+            } catch (RejectedExecutionException e) {
+                // The pool is temporarily saturated.
+                watchSyncsLater();
+            }
+        });
+    }
+
+    private void watchSyncs() {
+        try {
+            RaftMember member = openMember();
+            if (member != null) {
+                member.sampleSyncs(nanos.getAsLong());
+                List<NodeId> successors = member.syncs().successors();
+                if (group != null && !successors.isEmpty()) {
+                    group.asLeader().yieldForDisk(member, successors::contains, "has stalled");
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            // Ratis throws either when the log is closed meanwhile.
+            LOG.debug("the syncs of the log were not checked, retrying", e);
+        } finally {
+            watchSyncsLater();
+        }
+    }
+
     /** Returns false while this node is joining or looking for the leader. */
     private boolean watchMembership(GroupParts parts, OpenLog open, RaftMember member) throws IOException {
         Joining.State state = parts.joining().check(member, open.machine.isCaughtUp());
@@ -295,7 +332,7 @@ public final class RaftLog implements PersistentLog {
                     scaleDown.removeVanished(member);
                 }
                 if (!disk.hasRoom()) {
-                    parts.asLeader().yieldToMemberWithRoom(member);
+                    parts.asLeader().yieldForDisk(member, any -> true, "has no room");
                 }
             }
             case CLOSED -> open.closedItself();
@@ -341,12 +378,16 @@ public final class RaftLog implements PersistentLog {
             return current == null || !disk.fits(LogSizes.CHUNK_BYTES_MAX);
         }
         long now = nanos.getAsLong();
-        // A member that is refused would serve apart from the others, and let a rollout go on.
+        // A member that half of the cluster refuses would serve apart from the others, and let a rollout go on. If
+        // fewer
+        // refuse, the fault may be theirs.
         Map<String, String> refusals = refusals();
-        if (!refusals.isEmpty() && refusalLog.tryAcquire()) {
+        boolean refused = !refusals.isEmpty()
+                && 2 * refusals.size() >= membership.members().size();
+        if (refused && refusalLog.tryAcquire()) {
             LOG.warn("not ready, because this member and others refuse each other: causes={}", refusals);
         }
-        if (!membership.includesSelf() || group.catchUp().seesLeader() || !refusals.isEmpty()) {
+        if (!membership.includesSelf() || group.catchUp().seesLeader() || refused) {
             leaderlessSinceNanos = now;
         }
         return superseded && membership.includesSelf() || now - leaderlessSinceNanos >= LEADERLESS_MAX.toNanos();
@@ -601,6 +642,12 @@ public final class RaftLog implements PersistentLog {
             return disk.refusal();
         }
         return openMember() == null && ready.isDone() && !membership.left() ? CLOSED : null;
+    }
+
+    /** Returns whether entries have been waiting for this node's disk for longer than a write may take. Does not block. */
+    public boolean isDiskStalled() {
+        RaftMember member = openMember();
+        return member != null && member.syncs().isStalled();
     }
 
     @Override

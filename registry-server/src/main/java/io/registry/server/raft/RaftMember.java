@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +74,7 @@ final class RaftMember implements AutoCloseable {
     private final VoteFile vote;
     private final long committedAtOpening;
     private final AppendOrder appends = new AppendOrder();
+    private final SyncLag syncs = new SyncLag();
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private volatile boolean transferring;
@@ -219,6 +222,26 @@ final class RaftMember implements AutoCloseable {
     /** Returns the local commit index. */
     long committed() throws IOException {
         return server.getDivision(group).getRaftLog().getLastCommittedIndex();
+    }
+
+    SyncLag syncs() {
+        return syncs;
+    }
+
+    /** Updates {@link #syncs}. Does not touch the disk. Call from one thread at a time. */
+    void sampleSyncs(long nowNanos) throws IOException {
+        Map<NodeId, Long> followers = new HashMap<>();
+        if (transport != null && leads()) {
+            for (ClusterMember each : members()) {
+                if (!is(each.id())) {
+                    followers.put(
+                            each.id(),
+                            transport.matchIndex(RaftPeerId.valueOf(each.id().value())));
+                }
+            }
+        }
+        var log = server.getDivision(group).getRaftLog();
+        syncs.sample(nowNanos, log.getNextIndex() - 1, log.getFlushIndex(), followers);
     }
 
     /** Returns whether all that was known to be committed at the opening is applied. Works after closing too. */

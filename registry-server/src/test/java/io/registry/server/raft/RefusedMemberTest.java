@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that starts without a leader serves its own state after a while, but not if the others refuse it. */
+/** A member that starts without a leader serves its own state after a while, but not if half of the members refuse it. */
 @Tag("slow")
 class RefusedMemberTest {
 
@@ -47,6 +47,27 @@ class RefusedMemberTest {
                 return refused.fixture().started.isDone();
             });
             refused.awaitStarted();
+        }
+    }
+
+    @Test
+    void oneMemberWithAWrongSecretDoesNotKeepAnotherFromStarting() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node right = nodes.get(0);
+            Node wrong = nodes.get(2);
+            nodes.forEach(Node::stop);
+            wrong.secret = new PeerSecret("test", "another secret of the tests");
+
+            wrong.launch();
+            right.launch();
+
+            Await.until("the refusal", SOON, () -> right.log().refusals().containsKey(wrong.member.http()));
+            Await.until("the start ends", SOON, () -> {
+                right.fixture().skippedNanos.addAndGet(Duration.ofSeconds(5).toNanos());
+                return right.fixture().started.isDone();
+            });
+            right.awaitStarted();
         }
     }
 }

@@ -153,6 +153,15 @@ public final class TestServer implements AutoCloseable {
                 new Starter(script.command(), script.javaOptions() + " " + javaOptions), place, directory, options);
     }
 
+    /** Returns this process with further variables, each as {@code NAME=value}; this one must not run. */
+    public TestServer withEnvironment(String... variables) {
+        Starter plain = Objects.requireNonNull(starter, "not a process");
+        List<String> command = new ArrayList<>(List.of("env"));
+        command.addAll(List.of(variables));
+        command.addAll(plain.command());
+        return new TestServer(new Starter(command, plain.javaOptions()), place, directory, options);
+    }
+
     /** Returns this server with other options, over the same ports and directory; this one must not run. */
     public TestServer with(String... newOptions) {
         return moved(place.port(), List.of(newOptions));

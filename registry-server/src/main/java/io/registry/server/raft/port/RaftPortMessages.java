@@ -42,7 +42,7 @@ public final class RaftPortMessages {
 
     /**
      * Requests the commit index as an {@link Outcome}, which only a leader in contact with a majority gives. With any
-     * content, the majority must confirm it anew.
+     * content, the majority must confirm it anew. A leader whose disk is slow says so in the message.
      */
     public static final int COMMIT_INDEX = 10;
 

@@ -70,6 +70,13 @@ public final class Refusal {
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
 
+    /** The request timed out because of a disk. It has the code of any other timeout, after which clients try again. */
+    public static RegistryException slowDisk(String description, boolean mayCommit) {
+        return new RegistryException(
+                ErrorCode.NO_LEADER,
+                description + (mayCommit ? "; the change may still be committed" : "; the change was not accepted"));
+    }
+
     /** There is a leader, but this member lacks some of its entries; the change was not accepted. */
     public static RegistryException behind() {
         return new RegistryException(

@@ -1,0 +1,162 @@
+package io.registry.server.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.StallingDisk;
+import io.registry.server.testkit.TestCluster;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import io.registry.server.testkit.network.LoopbackNetwork;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What servers acknowledge, and who leads, while disks complete no sync. */
+@NullMarked
+@Tag("storage")
+class StalledDiskIT {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String HANDED_OVER = "leadership transferred, because the disk of this member has stalled";
+
+    @Test
+    void aServerAcknowledgesNoWriteBeforeItIsSynced() {
+        try (TestServer server = StallingDisk.under(TestServer.prepare(Ports.free(), 256, ""))) {
+            server.restart();
+            awaitWrite(server);
+            StallingDisk.stall(server);
+
+            CompletableFuture<Http.Response> write = startWrite(server);
+
+            Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(server));
+            awaitProblemWithDisk(server, server);
+            assertThat(write).isNotDone();
+            StallingDisk.resume(server);
+            assertThat(write).succeedsWithin(PATIENCE).matches(response -> response.statusCode() == 200);
+        }
+    }
+
+    @Test
+    void aClusterAcknowledgesNoWriteBeforeAMajorityHasSyncedIt() {
+        try (TestCluster cluster = cluster()) {
+            TestServer leader = cluster.leader();
+            List<TestServer> followers = others(cluster, leader);
+            StallingDisk.stall(followers.get(0));
+            awaitWrite(leader);
+
+            StallingDisk.stall(followers.get(1));
+
+            assertThat(write(leader).statusCode()).isEqualTo(500);
+            Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(followers.get(1)));
+            StallingDisk.resume(followers.get(0));
+            awaitWrite(leader);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderWhoseDiskStallsGivesUpTheLead() {
+        try (TestCluster cluster = cluster()) {
+            TestServer leader = cluster.leader();
+            List<TestServer> followers = others(cluster, leader);
+
+            StallingDisk.stall(leader);
+
+            assertThat(write(leader).expect(500).body())
+                    .contains("the disk of member " + leader.address() + " is too slow", "may still be committed");
+            followers.forEach(StalledDiskIT::awaitWrite);
+            Await.until("the log says why", PATIENCE, () -> leader.log().contains(HANDED_OVER));
+            awaitProblemWithDisk(followers.get(0), leader);
+
+            StallingDisk.resume(leader);
+
+            awaitWrite(leader);
+            Await.until("the problem ends", PATIENCE, () -> !problems(leader).contains("The disk of"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderKeepsTheLeadIfTheOthersCannotGoOnWithoutIt() {
+        try (TestCluster cluster = cluster()) {
+            TestServer leader = cluster.leader();
+            List<TestServer> followers = others(cluster, leader);
+            followers.get(1).kill();
+
+            StallingDisk.stall(leader);
+
+            write(leader).expect(500);
+            awaitProblemWithDisk(leader, leader);
+            assertThat(write(followers.get(0)).expect(500).body())
+                    .contains("the disk of member " + leader.address() + " is too slow");
+            StallingDisk.resume(leader);
+            awaitWrite(followers.get(0));
+            assertThat(leader.log()).doesNotContain(HANDED_OVER);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theLeadIsNotHandedRoundWhileAllDisksStall() {
+        try (TestCluster cluster = cluster()) {
+            TestServer leader = cluster.leader();
+
+            cluster.nodes().forEach(StallingDisk::stall);
+
+            write(leader).expect(500);
+            cluster.nodes().forEach(member -> awaitProblemWithDisk(member, member));
+            others(cluster, leader).forEach(StallingDisk::resume);
+            StallingDisk.resume(leader);
+            cluster.nodes().forEach(StalledDiskIT::awaitWrite);
+            assertThat(cluster.nodes()).noneMatch(member -> member.log().contains(HANDED_OVER));
+        }
+    }
+
+    private static TestCluster cluster() {
+        TestCluster cluster = TestCluster.forkOn(LoopbackNetwork.onOneHost(Ports::free), 3, StallingDisk::under);
+        try {
+            cluster.nodes().forEach(StalledDiskIT::awaitWrite);
+            return cluster;
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    private static List<TestServer> others(TestCluster cluster, TestServer member) {
+        return cluster.nodes().stream().filter(each -> !each.equals(member)).toList();
+    }
+
+    private static CompletableFuture<Http.Response> startWrite(TestServer server) {
+        return server.http()
+                .anonymous()
+                .timeout(PATIENCE)
+                .start("POST", "/v1/cs/configs", "dataId", Unique.name("entry"), "group", "g", "content", "text");
+    }
+
+    private static Http.Response write(TestServer server) {
+        return startWrite(server).join();
+    }
+
+    private static void awaitWrite(TestServer server) {
+        Await.until(
+                "a write through " + server.address(),
+                PATIENCE,
+                () -> write(server).statusCode() == 200);
+    }
+
+    private static void awaitProblemWithDisk(TestServer asked, TestServer stalled) {
+        String problem = "The disk of " + stalled.address() + " does not answer.";
+        Await.until(problem, PATIENCE, () -> problems(asked).contains(problem));
+    }
+
+    private static String problems(TestServer asked) {
+        return asked.http().get("/v3/admin/core/state/problems").body();
+    }
+}
