@@ -2,30 +2,27 @@ package io.registry.distro;
 
 import io.registry.distro.model.NodeState;
 import io.registry.distro.port.DistroClock;
-import java.util.Collection;
-import java.util.List;
 
 /**
- * Tracks a node from start until it is settled. The node waits briefly for its peers, restores saved records unless the
- * cluster lives, and becomes ready once it has loaded the peers' records. After a process pause it loads again and
- * keeps the records it has.
+ * Tracks a node from start until it is settled. The node waits briefly for its peers, and becomes ready once it has
+ * loaded their records. After a process pause it loads again and keeps the records it has.
  *
  * <p><b>Threading:</b> runs on the loop, except for {@link #isBehind}.
  */
-final class Bootstrap<D> {
+final class Bootstrap {
 
     private final long peerWaitMillis;
     private final long deadlineMillis;
     private final long settleMillis;
     private final DistroClock clock;
-    private Collection<SavedRecord<D>> saved = List.of();
-    private boolean decided;
+    private boolean expectsMajority;
     private boolean gaveUp;
     private volatile NodeState state = NodeState.LOADING;
     private volatile int pauseCount;
     private volatile boolean reloading;
     private boolean fromSettled;
     private long startMillis;
+    private long waitingSinceMillis;
     private long progressMillis;
     private long leastLeft;
 
@@ -36,12 +33,9 @@ final class Bootstrap<D> {
         this.settleMillis = config.ownerLease().toMillis();
     }
 
-    void keep(Collection<SavedRecord<D>> before) {
-        saved = before;
-    }
-
     void start(long atMillis) {
         startMillis = atMillis;
+        waitingSinceMillis = atMillis;
         progressMillis = atMillis;
         leastLeft = Long.MAX_VALUE;
         pauseCount = clock.standstill().number();
@@ -98,19 +92,20 @@ final class Bootstrap<D> {
         return !reloading && nowMillis - startMillis < deadlineMillis;
     }
 
+    void expectMajority(boolean expected) {
+        expectsMajority = expected;
+    }
+
     /**
-     * Returns the saved records once, when it is time to restore them.
-     *
-     * @param clusterLives whether a peer is settled or a majority is ready. They know better, so nothing is restored
+     * Whether the first load still waits for a majority. The wait for the remaining peers begins when it is heard, and has
+     * to fit before the deadline.
      */
-    Collection<SavedRecord<D>> restoreNow(long nowMillis, boolean allPeersSeen, boolean clusterLives) {
-        if (decided || !(clusterLives || allPeersSeen || hasWaited(nowMillis))) {
-            return List.of();
+    boolean awaitsMajority(long nowMillis, boolean heard) {
+        if (expectsMajority && heard) {
+            expectsMajority = false;
+            waitingSinceMillis = nowMillis;
         }
-        decided = true;
-        Collection<SavedRecord<D>> all = clusterLives ? List.of() : saved;
-        saved = List.of();
-        return all;
+        return expectsMajority && mayWait(nowMillis + peerWaitMillis);
     }
 
     /**
@@ -150,7 +145,8 @@ final class Bootstrap<D> {
         return now;
     }
 
-    private boolean hasWaited(long nowMillis) {
-        return nowMillis - startMillis >= peerWaitMillis;
+    /** Whether the wait for peers that have not appeared is over. */
+    boolean hasWaited(long nowMillis) {
+        return nowMillis - waitingSinceMillis >= peerWaitMillis;
     }
 }

@@ -52,7 +52,6 @@ public final class DistroProtocol<K, D> {
     private final Ownership<K, D> ownership;
     private final Outbox<K, D> outbox;
     private final Peers<K, D> peers;
-    private final Bootstrap<D> bootstrap;
     private final Departures<K, D> departures;
 
     /** Creates an empty replica. The incarnation must be greater than at any earlier start of this node. */
@@ -81,7 +80,7 @@ public final class DistroProtocol<K, D> {
         GuardedListener<K, D> guarded = new GuardedListener<>(listener);
         this.replica = new Replica<>(node, guarded, members, this::endOrphan);
         this.store = replica.store();
-        this.bootstrap = new Bootstrap<>(config, ports.clock());
+        Bootstrap bootstrap = new Bootstrap(config, ports.clock());
         this.ownership = new Ownership<>(node, replica, members);
         this.outbox = new Outbox<>(node, versioning, replica, ownership, guarded);
         this.peers = new Peers<>(node, versioning, replica, members, ownership, outbox, bootstrap, guarded);
@@ -93,13 +92,34 @@ public final class DistroProtocol<K, D> {
      * at once.
      *
      * @param members all configured members, including this node
-     * @param saved records saved before the restart, restored as orphans unless a peer is settled or a majority is
-     *     ready. If nothing replaces them they expire locally without a tombstone, so a live owner can still resend
-     *     them. Outdated records and tombstones are skipped
+     * @param saved records saved before the restart, restored as orphans until a peer knows better: one that has kept
+     *     running, or has saved clearly later. If nothing replaces them they expire locally without a tombstone, so a
+     *     live owner can still resend them. Outdated records and tombstones are skipped
+     * @param savedMillis what {@link #savedMillis} returned when the records were last current; 0 without a snapshot
      */
+    public void start(Collection<NodeId> members, Collection<SavedRecord<D>> saved, long savedMillis) {
+        peers.start(members, saved, savedMillis);
+    }
+
+    /** Starts with saved records of unknown age, which give way to those of any peer that knows the age of its own. */
     public void start(Collection<NodeId> members, Collection<SavedRecord<D>> saved) {
-        bootstrap.keep(saved);
-        peers.start(members);
+        start(members, saved, SavedRecords.NONE);
+    }
+
+    /**
+     * Sets whether the first load waits until a majority has been heard, at most for {@link SyncConfig#loadDeadline()}
+     * less {@link SyncConfig#memberDownAfter()}. By default it waits for its peers only for the latter.
+     */
+    public void expectMajority(boolean expected) {
+        peers.expectMajority(expected);
+    }
+
+    /**
+     * Returns the time to keep with a snapshot that is taken now. While this node depends on an earlier snapshot, that is
+     * the time of the earlier one, so that saving outdated records again does not make them recent.
+     */
+    public long savedMillis() {
+        return peers.savedMillis();
     }
 
     /**

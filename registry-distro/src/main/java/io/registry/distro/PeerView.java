@@ -33,6 +33,13 @@ final class PeerView<K, D> {
     private Buckets unloaded;
     private Buckets asked = Buckets.NONE;
     private long askedMillis;
+    private long savedMillis;
+
+    /** The peer's hybrid time in its latest digest. */
+    private long clock;
+
+    /** A bucket counts as loaded only if the peer has read it at this hybrid time or later. */
+    private long loadsAfter;
 
     /** The parts received so far of one snapshot of a bucket. */
     private static final class Arriving {
@@ -64,6 +71,17 @@ final class PeerView<K, D> {
         arriving.clear();
         awaited.clear();
         asked = Buckets.NONE;
+        loadsAfter = 0;
+    }
+
+    void heard(Digest<K, D> digest) {
+        savedMillis = digest.savedMillis();
+        clock = digest.clock();
+    }
+
+    /** See {@link Digest#savedMillis}. */
+    long savedMillis() {
+        return savedMillis;
     }
 
     /** Compares the peer's digest with the local checksums of its records; returns the buckets to request. */
@@ -101,10 +119,10 @@ final class PeerView<K, D> {
     }
 
     /** Marks an empty bucket as received. */
-    void empty(int bucket, long nowMillis) {
+    void empty(int bucket, long asOf, long nowMillis) {
         askedMillis = nowMillis;
         arriving.remove(bucket);
-        complete(bucket);
+        complete(bucket, asOf);
     }
 
     /**
@@ -130,7 +148,7 @@ final class PeerView<K, D> {
             return null;
         }
         arriving.remove(part.bucket());
-        complete(part.bucket());
+        complete(part.bucket(), part.asOf());
         return bucket.listed;
     }
 
@@ -140,6 +158,12 @@ final class PeerView<K, D> {
         asked = Buckets.ALL;
         askedMillis = nowMillis;
         return asked;
+    }
+
+    /** As {@link #loadAgain}, but does not count buckets that the peer had read before its latest digest. */
+    Buckets loadSinceDigest(long nowMillis) {
+        loadsAfter = clock;
+        return loadAgain(nowMillis);
     }
 
     /** Delays the end of loading until a referenced record arrives. */
@@ -190,9 +214,11 @@ final class PeerView<K, D> {
         return longest;
     }
 
-    private void complete(int bucket) {
+    private void complete(int bucket, long asOf) {
         asked = asked.without(bucket);
-        unloaded = unloaded.without(bucket);
+        if (asOf >= loadsAfter) {
+            unloaded = unloaded.without(bucket);
+        }
         differences[bucket] = 0;
     }
 }

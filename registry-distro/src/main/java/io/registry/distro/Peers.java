@@ -18,13 +18,11 @@ import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.Buckets;
-import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -54,7 +52,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private final Takeovers<K, D> takeovers;
     private final DeferredEnds<K, D> ends;
     private final Receiver<K, D> receiver;
-    private final Bootstrap<D> bootstrap;
+    private final Bootstrap bootstrap;
+    private final SavedRecords<K, D> saved;
     private final GuardedListener<K, D> listener;
     private final Map<NodeId, PeerView<K, D>> views = new TreeMap<>();
     private List<NodeId> candidates;
@@ -72,7 +71,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
             MemberTable members,
             Ownership<K, D> ownership,
             Outbox<K, D> outbox,
-            Bootstrap<D> bootstrap,
+            Bootstrap bootstrap,
             GuardedListener<K, D> listener) {
         this.node = node;
         this.versioning = versioning;
@@ -84,15 +83,29 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         this.ends = new DeferredEnds<>(node, replica, listener, this::isCatchingUp);
         this.receiver = new Receiver<>(node, versioning, replica, ownership, takeovers, ends, outbox, listener);
         this.bootstrap = bootstrap;
+        this.saved = new SavedRecords<>(
+                node, versioning, replica, members, ownership, bootstrap, listener, views, this::loadSinceDigest);
         this.listener = listener;
         this.candidates = List.of(node.id());
     }
 
-    void start(Collection<NodeId> configured) {
+    void start(Collection<NodeId> configured, Collection<SavedRecord<D>> records, long savedMillis) {
+        saved.keep(records, savedMillis);
         bootstrap.start(now());
         configure(configured);
         running = true;
         tick();
+    }
+
+    void expectMajority(boolean expected) {
+        bootstrap.expectMajority(expected);
+        if (running) {
+            checkReady();
+        }
+    }
+
+    long savedMillis() {
+        return saved.snapshotMillis();
     }
 
     void stop() {
@@ -237,11 +250,14 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     public void digest(Digest<K, D> digest) {
         NodeId from = digest.sender();
         versioning.observeClock(from, digest.clock());
+        PeerView<K, D> view = view(from);
+        view.heard(digest);
         if (members.updateState(from, digest.state(), digest.leaving())) {
             updateCandidates();
             notifyMemberChanged(from);
         }
-        PeerView<K, D> view = view(from);
+        // Before the comparison, which would request the same buckets.
+        saved.review();
         Buckets ask = view.compare(digest, replica.sums(from, digest.incarnation()), now());
         if (!ask.isEmpty()) {
             ask(from, ask);
@@ -265,7 +281,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         List<RecordRequest> wants = new ArrayList<>();
         sync.empty().forEach(bucket -> {
             omitted(from, sync.incarnation(), bucket, sync.asOf(), Collections.emptySet());
-            view.empty(bucket, now());
+            view.empty(bucket, sync.asOf(), now());
         });
         for (BucketPart<K, D> part : sync.parts()) {
             Map<ClientId, Orphaned> orphans = new TreeMap<>();
@@ -274,8 +290,9 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                 Orphaned orphan = orphans.get(update.client());
                 if (orphan == null) {
                     take(view, from, update, true, wants);
-                } else if (acceptsOrphan(update)) {
+                } else if (acceptsOrphan(from, update)) {
                     ownership.learnOrphan(orphan);
+                    listener.guard(update.client(), () -> saved.listed(from, update));
                     take(view, from, update, true, wants);
                 }
             }
@@ -369,9 +386,9 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
     }
 
-    /** Whether to accept an orphan from a peer: only during loading, and only if its owner may not send it. */
-    private boolean acceptsOrphan(RecordUpdate<K, D> update) {
-        if (bootstrap.isReady()) {
+    /** Whether to accept an orphan from a peer: only during a load, and only if its owner may not send it. */
+    private boolean acceptsOrphan(NodeId from, RecordUpdate<K, D> update) {
+        if ((bootstrap.isReady() && !saved.isGivingWay()) || saved.isOutdated(from)) {
             return false;
         }
         if (update instanceof Whole<K, D> whole) {
@@ -383,7 +400,13 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     private void ask(NodeId peer, Buckets buckets) {
-        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, !bootstrap.isReady()));
+        // This node may have begun to give way when the reply arrives, and would take it for complete.
+        boolean orphans = !bootstrap.isReady() || saved.mayGiveWay();
+        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, orphans));
+    }
+
+    private void loadSinceDigest(NodeId peer) {
+        ask(peer, view(peer).loadSinceDigest(now()));
     }
 
     private void acknowledge(NodeId to, long ofIncarnation, long sequence, List<RecordRequest> wants) {
@@ -446,35 +469,39 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                                 versioning.now(),
                                 replica.sums(node.id(), node.incarnation()),
                                 // Exclude all buckets after a pause, or peers would fetch records that ended during it.
-                                bootstrap.isReloading() ? Buckets.ALL : outbox.busy(to)));
+                                bootstrap.isReloading() ? Buckets.ALL : outbox.busy(to),
+                                saved.announcedMillis()));
     }
 
     private void checkReady() {
+        saved.review();
         if (bootstrap.isReady()) {
             return;
         }
         List<Member> snapshots = members.snapshots(now());
+        List<Member> up = snapshots.stream().filter(Member::up).toList();
         bootstrap.leftToLoad(
                 views.values().stream().mapToLong(PeerView::leftToLoad).sum(), now());
-        if (bootstrap.mayWait(now()) && snapshots.stream().anyMatch(this::livesUnheard)) {
+        if (bootstrap.awaitsMajority(now(), 2 * (up.size() + 1) > snapshots.size() + 1)
+                || (bootstrap.mayWait(now()) && snapshots.stream().anyMatch(this::livesUnheard))) {
             return;
         }
         boolean allPeersSeen = snapshots.stream().allMatch(this::isSeenSinceLoading);
         if (!allPeersSeen && bootstrap.givesUpNow(now())) {
             loadAgain();
         }
-        boolean settledPeer = snapshots.stream().anyMatch(member -> member.up() && member.state() == NodeState.SETTLED);
-        boolean loaded = snapshots.stream()
-                .filter(Member::up)
-                .allMatch(member -> view(member.id()).isLoaded());
-        long readyPeers = snapshots.stream()
-                .filter(member -> member.up() && member.state().isReady())
-                .count();
-        boolean clusterLives = settledPeer || 2 * readyPeers > snapshots.size() + 1;
-        for (SavedRecord<D> saved : bootstrap.restoreNow(now(), allPeersSeen, clusterLives)) {
-            listener.guard(saved.record().client(), () -> restore(saved));
+        boolean settledPeer =
+                up.stream().anyMatch(member -> member.state() == NodeState.SETTLED && !saved.isOutdated(member.id()));
+        boolean awaitsBetter = saved.awaitsBetter();
+        boolean loaded = !awaitsBetter
+                && up.stream().allMatch(member -> view(member.id()).isLoaded());
+        if (!awaitsBetter && (allPeersSeen || bootstrap.hasWaited(now()))) {
+            // Already now, so that the peers that are loading get them too.
+            saved.restore();
         }
         if (bootstrap.readyNow(now(), allPeersSeen, settledPeer, loaded || !node.isEnabled(Rule.LOAD_BEFORE_READY))) {
+            saved.restore();
+            saved.review();
             updateCandidates();
             listener.ready();
             members.others().forEach(this::sendDigest);
@@ -516,17 +543,6 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                 ask(member.id(), view(member.id()).loadAgain(now()));
             }
         }
-    }
-
-    private void restore(SavedRecord<D> saved) {
-        Duration lease = saved.lease();
-        if (lease.isNegative()
-                || lease.isZero()
-                || saved.record().isTombstone()
-                || !versioning.accept(saved.record())) {
-            return;
-        }
-        replica.apply(saved.record(), null, Cause.RESTORED, ownership.restored(saved.record(), lease));
     }
 
     private void updateCandidates() {

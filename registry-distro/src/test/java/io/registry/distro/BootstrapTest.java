@@ -5,6 +5,7 @@ import static io.registry.distro.DistroFixture.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.message.DistroMessage;
+import io.registry.distro.model.Buckets;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.DistroTransport;
 import io.registry.distro.testkit.Parts;
@@ -12,6 +13,7 @@ import io.registry.distro.testkit.PartsPort;
 import io.registry.distro.testkit.VirtualTime;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,5 +43,49 @@ class BootstrapTest {
 
         time.pass(Duration.ofSeconds(2));
         assertThat(node.status().state().isReady()).isTrue();
+    }
+
+    @Test
+    void aNodeThatExpectsAMajorityIsReadyAloneBeforeTheDeadline() {
+        DistroFixture a = expectingAMajority();
+
+        a.time.pass(Duration.ofSeconds(24));
+        assertThat(a.node.isReady()).isFalse();
+
+        a.time.pass(Duration.ofSeconds(2));
+        assertThat(a.node.isReady()).isTrue();
+    }
+
+    @Test
+    void aNodeThatNoLongerExpectsAMajorityIsReadyAtOnce() {
+        DistroFixture a = expectingAMajority();
+        a.time.pass(Duration.ofSeconds(20));
+
+        a.node.expectMajority(false);
+
+        assertThat(a.node.isReady()).isTrue();
+    }
+
+    @Test
+    void theWaitForTheLastPeerBeginsWhenTheMajorityIsHeard() {
+        DistroFixture a = expectingAMajority();
+        a.time.pass(Duration.ofSeconds(20));
+
+        for (int second = 0; second < 5; second++) {
+            assertThat(a.node.isReady()).isFalse();
+            a.digestOfB();
+            a.node.onMessage(new DistroMessage.BucketSync<>(B, 1, second, 0, Buckets.ALL, List.of()));
+            a.time.pass(Duration.ofSeconds(1));
+        }
+        a.node.onMessage(new DistroMessage.BucketSync<>(B, 1, 5, 0, Buckets.ALL, List.of()));
+
+        assertThat(a.node.isReady()).isTrue();
+    }
+
+    private static DistroFixture expectingAMajority() {
+        DistroFixture a = new DistroFixture();
+        a.node.expectMajority(true);
+        a.node.start(List.of(A, B, new NodeId("c")), List.of());
+        return a;
     }
 }

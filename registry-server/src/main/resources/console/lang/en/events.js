@@ -24,6 +24,7 @@ export default {
   'cause.disconnected': 'Connection closed',
   'cause.omitted': 'Missing on its owner',
   'cause.forgotten': 'Not back after its member went down',
+  'cause.outdated': 'Saved before a restart, and unknown to the other members',
   'cause.restored': 'Restored at start',
   'cause.drained': 'Operator',
   'cause.time is over': 'Protection timed out',

@@ -23,6 +23,7 @@ export default {
   'cause.disconnected': '连接断开',
   'cause.omitted': '所属节点上已不存在',
   'cause.forgotten': '所属节点下线后未再注册',
+  'cause.outdated': '重启前保存的记录已过时',
   'cause.restored': '启动时恢复',
   'cause.drained': '运维操作',
   'cause.time is over': '保护已到期',

@@ -2,13 +2,11 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.SavedRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.KeptOnDisk;
 import io.registry.distro.sim.Troubled;
 import io.registry.distro.sim.engine.SimClock;
 import io.registry.server.core.client.ClientData;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with a clock and a disk, on which a server runs, dies and is started again. */
@@ -18,7 +16,7 @@ final class NamingNode implements Troubled.Machine {
     private final NodeId id;
     private final SimClock.Wall wall;
     private long incarnation;
-    private KeptOnDisk<ClientData> snapshot = new KeptOnDisk<>(List.of());
+    private KeptOnDisk<ClientData> snapshot = KeptOnDisk.nothing();
     private @Nullable NodeProcess process;
 
     NamingNode(NamingWorld world, NodeId id, long wrongByMillis) {
@@ -101,8 +99,13 @@ final class NamingNode implements Troubled.Machine {
 
     private void start(boolean warm) {
         incarnation++;
-        List<SavedRecord<ClientData>> kept = warm ? snapshot.records() : List.of();
-        world.trace().note(id, "start", "incarnation " + incarnation + " with " + kept.size() + " kept", incarnation);
+        KeptOnDisk<ClientData> kept = warm ? snapshot : KeptOnDisk.nothing();
+        world.trace()
+                .note(
+                        id,
+                        "start",
+                        "incarnation " + incarnation + " with " + kept.records().size() + " kept",
+                        incarnation);
         NodeProcess born = new NodeProcess(world, this, incarnation);
         process = born;
         born.begin(kept);

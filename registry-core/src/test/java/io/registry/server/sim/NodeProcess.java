@@ -2,11 +2,11 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.SavedRecord;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.port.Cancellable;
+import io.registry.distro.sim.KeptOnDisk;
 import io.registry.distro.sim.engine.SimClock;
 import io.registry.distro.sim.engine.SimProcess;
 import io.registry.server.core.Core;
@@ -114,11 +114,11 @@ final class NodeProcess {
     }
 
     /** Starts as a server does; the ports open when all is loaded. */
-    void begin(Collection<SavedRecord<ClientData>> kept) {
+    void begin(KeptOnDisk<ClientData> kept) {
         core.connect(List.of(event -> index.strike()));
         world.traffic().load(this);
         new EmptyServiceSweep(loop, clock, local.services(), local.store(), EMPTY_SERVICE_EXPIRES).start();
-        core.replication().restore(kept);
+        core.replication().restore(kept.records(), kept.savedMillis());
         core.replication().whenReady().thenRun(this::serve);
         core.replication().start();
         if (!world.make().waits()) {

@@ -46,6 +46,8 @@ public sealed interface DistroMessage<K, D> {
      * @param clock the sender's hybrid time, which keeps the clocks close
      * @param sums checksums of the live records that the sender's incarnation owns
      * @param busy buckets with changes pending for the receiver, which must not compare them
+     * @param savedMillis when the snapshot that the sender's orphans stem from was current; 0 if it has none or does not
+     *     say, and {@link Long#MAX_VALUE} once it depends on none
      */
     record Digest<K, D>(
             NodeId sender,
@@ -54,8 +56,21 @@ public sealed interface DistroMessage<K, D> {
             boolean leaving,
             long clock,
             BucketSums sums,
-            Buckets busy)
+            Buckets busy,
+            long savedMillis)
             implements DistroMessage<K, D> {
+
+        /** Creates a digest that says nothing of a snapshot. */
+        public Digest(
+                NodeId sender,
+                long incarnation,
+                NodeState state,
+                boolean leaving,
+                long clock,
+                BucketSums sums,
+                Buckets busy) {
+            this(sender, incarnation, state, leaving, clock, sums, busy, 0);
+        }
 
         @Override
         public void to(Handler<K, D> handler) {
@@ -66,7 +81,7 @@ public sealed interface DistroMessage<K, D> {
     /**
      * Requests complete buckets.
      *
-     * @param orphans whether to include orphans; set while the sender is loading
+     * @param orphans whether to include orphans; set while the sender is loading, or may give way to a peer
      */
     record Resync<K, D>(NodeId sender, long incarnation, Buckets buckets, boolean orphans)
             implements DistroMessage<K, D> {

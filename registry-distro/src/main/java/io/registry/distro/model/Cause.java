@@ -19,7 +19,9 @@ public enum Cause {
     /** The owner was lost and the record dropped locally. Reported to the listener, never stored. */
     FORGOTTEN("forgotten"),
     /** Loaded as an orphan from disk or a peer after a restart. Reported to the listener, never stored. */
-    RESTORED("restored");
+    RESTORED("restored"),
+    /** Restored, and dropped because a member that knows better lacks it. Reported to the listener, never stored. */
+    OUTDATED("outdated");
 
     private final String externalName;
 

@@ -11,8 +11,14 @@ import java.util.List;
  *
  * @param <D> what clients publish
  * @param records with the lease that was left of each. An outage uses up none of it
+ * @param savedMillis when they were current; 0 without a snapshot
  */
-public record KeptOnDisk<D>(List<SavedRecord<D>> records) {
+public record KeptOnDisk<D>(List<SavedRecord<D>> records, long savedMillis) {
+
+    /** Stands for an empty disk. */
+    public static <D> KeptOnDisk<D> nothing() {
+        return new KeptOnDisk<>(List.of(), 0);
+    }
 
     /** Takes what a protocol knows now. */
     public static <D> KeptOnDisk<D> of(DistroProtocol<?, D> protocol, Duration ownerLease) {
@@ -21,6 +27,6 @@ public record KeptOnDisk<D>(List<SavedRecord<D>> records) {
             Duration left = protocol.restoredLeaseLeft(record.client());
             records.add(new SavedRecord<>(record, left == null ? ownerLease : left));
         });
-        return new KeptOnDisk<>(records);
+        return new KeptOnDisk<>(records, protocol.savedMillis());
     }
 }

@@ -4,7 +4,6 @@ import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
 import io.registry.distro.DistroPorts;
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.SavedRecord;
 import io.registry.distro.member.Member;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.ClientId;
@@ -75,9 +74,9 @@ public final class NodeLife implements DistroListener<String, Parts> {
         this.beats = new BeatSide(protocol, clock);
     }
 
-    void begin(Collection<NodeId> members, List<SavedRecord<Parts>> kept) {
+    void begin(Collection<NodeId> members, KeptOnDisk<Parts> kept) {
         clock.start(this::after);
-        protocol.start(members, kept);
+        protocol.start(members, kept.records(), kept.savedMillis());
         every(1_000, beats::sweep);
         every(SNAPSHOT_MILLIS, this::keep);
     }

@@ -79,6 +79,73 @@ class OutageTest {
         assertThat(story.after(5).shownEverywhere()).containsExactly("live");
     }
 
+    @Test
+    void aMemberWithoutASnapshotTakesTheSavedInstancesOfOneThatStartsLater() {
+        outage(80).restart("a").after(10).restartWarm("b").untilReady("b");
+
+        assertThat(story.after(1).shown("a")).contains("dead", "silent");
+    }
+
+    @Test
+    void anOlderSnapshotGivesWayAlthoughItsMemberHasRunAloneForALease() {
+        outageAfterTheFailureOfC().restartWarm("c").after(120);
+
+        story.restartWarm("a").restartWarm("b").untilReady("a").untilReady("b");
+
+        assertThat(story.shown("a")).containsExactly("later", "live");
+        assertThat(story.after(2).shownEverywhere()).containsExactly("later", "live");
+    }
+
+    @Test
+    void savingAnOlderSnapshotAgainDoesNotMakeItTheLatest() {
+        outageAfterTheFailureOfC().restartWarm("c").after(21).crash("c");
+
+        story.restartWarm("a").restartWarm("b").restartWarm("c").after(2);
+
+        assertThat(story.shownEverywhere()).containsExactly("later", "live");
+    }
+
+    @Test
+    void aMemberThatStartsWithTheOthersNeverListsItsOlderSnapshot() {
+        outageAfterTheFailureOfC().restartWarm("c").restartWarm("a").restartWarm("b");
+
+        assertThat(story.untilReady("c").shown("c")).containsExactly("later", "live");
+    }
+
+    @Test
+    void aMemberThatHasRunAloneForALeaseKnowsBetterThanAnEqualSnapshot() {
+        outage(80).restartWarm("a").after(120);
+
+        story.restartWarm("b").restartWarm("c").after(20);
+
+        assertThat(story.shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
+    void aLateMemberKeepsTheInstancesOfAMemberThatItHearsLast() {
+        story.moves("live", "a").connect("other", "b", "stock").after(11);
+        story.crash("c").closes("dead").after(60).cutsOff("c").restartWarm("c").untilReady("c");
+
+        story.heal().clog("b", "c", 4).neverWithout("other", 6);
+
+        assertThat(story.shownEverywhere()).containsExactly("live", "other", "silent");
+    }
+
+    @Test
+    void aLateMemberKeepsTheInstancesThatTheOthersKeepForItsOwnClients() {
+        story.connect("moving", "c", "stock").after(11);
+        story.crash("c").dies("moving").cutsOff("c").restartWarm("c").after(8);
+
+        story.heal().neverWithout("moving", 15);
+
+        assertThat(story.after(10).shownEverywhere()).doesNotContain("moving");
+    }
+
+    private Scenario outageAfterTheFailureOfC() {
+        story.crash("c").closes("dead").dies("silent").connect("later", "b", "orders");
+        return story.after(120).crash("a").crash("b").dies("later").after(60);
+    }
+
     private Scenario outage(int seconds) {
         return story.crash("a")
                 .crash("b")

@@ -1,11 +1,9 @@
 package io.registry.distro.sim;
 
 import io.registry.distro.DistroProtocol;
-import io.registry.distro.SavedRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.SimClock;
 import io.registry.distro.testkit.Parts;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +16,7 @@ public final class SimNode implements Troubled.Machine {
     private final NodeId id;
     private final SimClock.Wall wall;
     private long incarnation;
-    private KeptOnDisk<Parts> snapshot = new KeptOnDisk<>(List.of());
+    private KeptOnDisk<Parts> snapshot = KeptOnDisk.nothing();
     private @Nullable NodeLife life;
 
     SimNode(SimWorld world, NodeId id, long wrongByMillis) {
@@ -89,12 +87,12 @@ public final class SimNode implements Troubled.Machine {
 
     /** Starts a process that has nothing but its incarnation. */
     public void start() {
-        start(List.of());
+        start(KeptOnDisk.nothing());
     }
 
     /** Starts a process with what is left of the snapshot's lease. */
     public void startWarm() {
-        start(snapshot.records());
+        start(snapshot);
     }
 
     /** Kills the process: no word to anybody, and no last snapshot. */
@@ -113,12 +111,17 @@ public final class SimNode implements Troubled.Machine {
         snapshot = KeptOnDisk.of(protocol, world.plan().config().ownerLease());
     }
 
-    private void start(List<SavedRecord<Parts>> kept) {
+    private void start(KeptOnDisk<Parts> kept) {
         if (life != null) {
             throw new IllegalStateException("node " + id + " runs already");
         }
         incarnation++;
-        world.trace().note(id, "start", "incarnation " + incarnation + " with " + kept.size() + " kept", incarnation);
+        world.trace()
+                .note(
+                        id,
+                        "start",
+                        "incarnation " + incarnation + " with " + kept.records().size() + " kept",
+                        incarnation);
         NodeLife born = new NodeLife(world, this, incarnation);
         life = born;
         born.begin(world.members(), kept);

@@ -274,7 +274,14 @@ final class ReplicatedState {
     CompletableFuture<@Nullable Void> load() throws IOException {
         LOG.info("persistent log: {}", log.describe());
         CompletableFuture<@Nullable Void> loaded = log.start();
-        core.replication().restore(snapshot.load());
+        core.replication().restore(snapshot.load(), snapshot.savedMillis());
+        // No client is served before Raft has found a majority or given up, so Distro may wait for one too.
+        core.replication().expectMajority(true);
+        var unused = loaded.thenRun(() -> {
+            if (raft.staleness().state() == Staleness.State.SUPERSEDED) {
+                core.replication().expectMajority(false);
+            }
+        });
         return loaded;
     }
 
@@ -341,6 +348,11 @@ final class ReplicatedState {
         problems.add(new ClockProblems(clocks::readings, local.clock()::monotonicMillis));
         problems.add(new LossProblems(local.protection()));
         problems.add(new GrayProblems(local.store(), local.clock()::wallMillis));
+        problems.add(found -> {
+            if (raft.isDiskStalled()) {
+                found.accept(Reason.DISK_HANGS.critical(address));
+            }
+        });
         problems.addBlocking(found -> {
             String cause = raft.writeProblem();
             if (cause != null) {

@@ -124,6 +124,7 @@ final class DistroCodec {
                     .setState(STATES.indexOf(digest.state()))
                     .setLeaving(digest.leaving())
                     .setClock(digest.clock())
+                    .setSavedMillis(digest.savedMillis())
                     .addAllSums(Messages.boxed(digest.sums().toArray()))
                     .addAllBusy(Messages.boxed(digest.busy().words())));
         }
@@ -171,7 +172,8 @@ final class DistroCodec {
                 digest.getLeaving(),
                 digest.getClock(),
                 BucketSums.of(Messages.unboxed(digest.getSumsList())),
-                buckets(digest.getBusyList()));
+                buckets(digest.getBusyList()),
+                digest.getSavedMillis());
     }
 
     private Resync<ServiceKey, ClientData> fromMessage(DistroProto.Resync resync) {

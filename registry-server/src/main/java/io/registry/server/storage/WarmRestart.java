@@ -41,7 +41,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     private static final String FILE = "ephemeral.snapshot";
 
-    /** Two longs: when the snapshot was written, and when it was last found to be current. */
+    /**
+     * Three longs: when the snapshot was written, when it was last found to be current, and {@link
+     * DistroProtocol#savedMillis} at that time. Older versions neither write nor read the third.
+     */
     private static final String RENEWAL = "ephemeral.snapshot.renewed";
 
     /** Any change rewrites the whole file, so a large one is written less often: at about 4 MB/s on average. */
@@ -65,6 +68,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private final Executor writer;
     private boolean begun;
     private long snapshotMillis;
+    private long savedMillis;
 
     /** When records were loaded, if any were. */
     private volatile @Nullable Long loadedMillis;
@@ -79,6 +83,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private volatile @Nullable Written written;
 
     private record Written(long millis, long checksum, long bytes) {}
+
+    private record Renewal(long wallMillis, long savedMillis) {}
+
+    private record Snapshot(List<SavedRecord<ClientData>> records, long savedMillis) {}
 
     /**
      * Does not access the disk.
@@ -114,7 +122,8 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         List<SavedRecord<ClientData>> records;
         try {
             // Check the age before reading the file, which may be as large as the heap.
-            age = clock.wallMillis() - renewedMillis(writtenMillis());
+            Renewal renewed = renewal(writtenMillis());
+            age = clock.wallMillis() - renewed.wallMillis();
             // The last renewal can precede the outage by half a lease and an interval.
             Duration ageMax = OUTAGE_MAX.plus(lease.dividedBy(2)).plus(interval);
             if (age > ageMax.toMillis()) {
@@ -122,6 +131,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
                 return List.of();
             }
             records = SnapshotCodec.decode(Files.readAllBytes(file));
+            savedMillis = renewed.savedMillis();
         } catch (IOException | RuntimeException e) {
             Path aside = file.resolveSibling(FILE + ".damaged");
             Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
@@ -150,16 +160,26 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     }
 
     /** Ignores a renewal that is damaged or belongs to another snapshot. */
-    private long renewedMillis(long writtenMillis) {
+    private Renewal renewal(long writtenMillis) {
+        Renewal none = new Renewal(writtenMillis, writtenMillis);
         if (!Files.exists(renewal)) {
-            return writtenMillis;
+            return none;
         }
         try (DataInputStream in = new DataInputStream(Files.newInputStream(renewal))) {
-            return in.readLong() == writtenMillis ? in.readLong() : writtenMillis;
+            if (in.readLong() != writtenMillis) {
+                return none;
+            }
+            long wallMillis = in.readLong();
+            return new Renewal(wallMillis, in.available() > 0 ? in.readLong() : wallMillis);
         } catch (IOException e) {
             LOG.warn("snapshot renewal unreadable, ignored: file={} cause={}", renewal, e.toString());
-            return writtenMillis;
+            return none;
         }
+    }
+
+    /** Returns the {@link DistroProtocol#savedMillis} of what {@link #load} has returned; 0 if it found no usable file. */
+    public long savedMillis() {
+        return savedMillis;
     }
 
     @Override
@@ -189,12 +209,12 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
                 changed = true;
             }
             if (!writing && !isRestoring() && isDue(now - snapshotMillis)) {
-                List<SavedRecord<ClientData>> records = snapshot();
+                Snapshot taken = snapshot();
                 boolean mayRenew = !changed;
                 changed = false;
                 writing = true;
                 snapshotMillis = now;
-                writer.execute(() -> write(records, mayRenew));
+                writer.execute(() -> write(taken, mayRenew));
             }
         });
     }
@@ -212,14 +232,14 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     /** Writes the final snapshot at shutdown and waits until it is on disk. */
     public void writeNow() {
-        CompletableFuture<Optional<List<SavedRecord<ClientData>>>> records = new CompletableFuture<>();
+        CompletableFuture<Optional<Snapshot>> records = new CompletableFuture<>();
         // Post a task: an overloaded event loop would reject a command.
         loop.post(() -> records.complete(isRestoring() ? Optional.empty() : Optional.of(snapshot())));
         records.thenAcceptAsync(taken -> taken.ifPresent(all -> write(all, false)), writer)
                 .join();
     }
 
-    private List<SavedRecord<ClientData>> snapshot() {
+    private Snapshot snapshot() {
         List<SavedRecord<ClientData>> records = new ArrayList<>();
         distro.forEachRecord(record -> {
             if (record.data() != null) {
@@ -229,23 +249,24 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
                 records.add(new SavedRecord<>(record, left == null ? lease : left));
             }
         });
-        return records;
+        return new Snapshot(records, distro.savedMillis());
     }
 
-    private void write(List<SavedRecord<ClientData>> records, boolean mayRenew) {
+    private void write(Snapshot snapshot, boolean mayRenew) {
+        List<SavedRecord<ClientData>> records = snapshot.records();
         try {
             long now = clock.wallMillis();
             long checksum = checksum(records);
             Written last = written;
             long bytes = Files.exists(file) ? Files.size(file) : 0;
-            if (mayRenew && last != null && last.checksum() == checksum && last.bytes() == bytes) {
-                ByteBuffer times = ByteBuffer.allocate(2 * Long.BYTES);
-                AtomicFile.write(
-                        renewal, times.putLong(last.millis()).putLong(now).array());
-            } else {
+            if (!mayRenew || last == null || last.checksum() != checksum || last.bytes() != bytes) {
                 AtomicFile.write(file, out -> SnapshotCodec.encode(now, records, out));
-                written = new Written(now, checksum, Files.size(file));
+                last = new Written(now, checksum, Files.size(file));
+                written = last;
             }
+            ByteBuffer times = ByteBuffer.allocate(3 * Long.BYTES);
+            times.putLong(last.millis()).putLong(now).putLong(snapshot.savedMillis());
+            AtomicFile.write(renewal, times.array());
         } catch (IOException e) {
             changed = true;
             LOG.warn("snapshot not written; the next one is tried in {}: cause={}", interval, e.toString());

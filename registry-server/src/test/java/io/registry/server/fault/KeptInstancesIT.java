@@ -59,6 +59,16 @@ class KeptInstancesIT {
     }
 
     @Test
+    void anInstanceOutlastsTheImmediateRestartOfItsMember() {
+        assertOutlasts(
+                member -> {
+                    member.kill();
+                    member.launch();
+                },
+                Duration.ofSeconds(30));
+    }
+
+    @Test
     void anInstanceOutlastsAnOutageOfAllMembers() {
         try (NamingClient provider = NamingClient.on(CLUSTER.node(0).port())) {
             ok("InstanceResponse", provider.register(service, IP, 80));

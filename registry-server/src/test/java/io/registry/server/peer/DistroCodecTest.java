@@ -13,11 +13,14 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.message.RecordUpdate;
+import io.registry.distro.model.BucketSums;
+import io.registry.distro.model.Buckets;
 import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
+import io.registry.distro.model.NodeState;
 import io.registry.distro.model.Version;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.client.ClientData;
@@ -77,6 +80,14 @@ class DistroCodecTest {
 
             assertThat(decode(more)).isEqualTo(message);
         }
+    }
+
+    @Test
+    void aDigestKeepsTheTimeOfItsSnapshot() throws MalformedMessageException {
+        DistroMessage<ServiceKey, ClientData> digest = new DistroMessage.Digest<>(
+                SENDER, INCARNATION, NodeState.READY, false, 1, BucketSums.ZERO, Buckets.NONE, Long.MAX_VALUE);
+
+        assertThat(decode(encode(digest))).isEqualTo(digest);
     }
 
     /** An owner of another version may show more of an instance: what it shows is kept, and so is its sum. */

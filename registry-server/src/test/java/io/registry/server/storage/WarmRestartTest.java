@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.SavedRecord;
+import io.registry.distro.model.NodeId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.HeartbeatResult;
@@ -14,6 +15,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +137,36 @@ class WarmRestartTest {
         Files.write(file, older);
 
         assertThat(loadAt(TOO_LONG)).isEmpty();
+    }
+
+    @Test
+    void restoredInstancesThatAreSavedAgainKeepTheTimeOfTheirFirstSnapshot() throws IOException {
+        CoreFixture first = new CoreFixture();
+        first.start(List.of());
+        register(first.connect("old"), first, 80);
+        keeper(first).writeNow();
+        CoreFixture second = new CoreFixture();
+        second.time.advance(Duration.ofMinutes(10));
+        WarmRestart keeper = keeper(second);
+        second.distro.start(List.of(new NodeId("n1")), keeper.load(), keeper.savedMillis());
+
+        keeper.writeNow();
+
+        WarmRestart third = keeper(second);
+        assertThat(third.load()).hasSize(1);
+        assertThat(third.savedMillis()).isEqualTo(first.time.wallMillis());
+    }
+
+    @Test
+    void theRenewalOfAnOlderVersionDatesTheSnapshotByTheWallClock() throws IOException {
+        CoreFixture core = idleNode();
+        core.time.advance(Duration.ofMinutes(10));
+        Path renewal = directory.resolve("ephemeral.snapshot.renewed");
+        Files.write(renewal, Arrays.copyOf(Files.readAllBytes(renewal), 2 * Long.BYTES));
+        WarmRestart keeper = keeper(core);
+
+        assertThat(keeper.load()).hasSize(1);
+        assertThat(core.time.wallMillis() - keeper.savedMillis()).isBetween(0L, LEASE.toMillis() / 2);
     }
 
     @Test
@@ -275,7 +307,7 @@ class WarmRestartTest {
         Path file = directory.resolve("ephemeral.snapshot");
         byte[] whole = Files.readAllBytes(file);
         for (int length = 0; length < whole.length; length++) {
-            Files.write(file, java.util.Arrays.copyOf(whole, length));
+            Files.write(file, Arrays.copyOf(whole, length));
             CoreFixture after = new CoreFixture();
             after.start(keeper(after).load());
 

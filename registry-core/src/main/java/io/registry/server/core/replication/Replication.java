@@ -39,6 +39,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
     private final DistroProtocol<ServiceKey, ClientData> distro;
     private final CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
     private volatile Collection<SavedRecord<ClientData>> saved = List.of();
+    private volatile long savedMillis;
     private volatile boolean started;
 
     public Replication(RegistryLoop loop, Membership membership, DistroProtocol<ServiceKey, ClientData> distro) {
@@ -47,9 +48,15 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
         this.distro = distro;
     }
 
-    /** Sets the records saved before a restart. Call before {@link #start}. */
-    public void restore(Collection<SavedRecord<ClientData>> before) {
+    /** Sets the records saved before a restart, and their {@link DistroProtocol#savedMillis}. Call before {@link #start}. */
+    public void restore(Collection<SavedRecord<ClientData>> before, long millis) {
         saved = before;
+        savedMillis = millis;
+    }
+
+    /** See {@link DistroProtocol#expectMajority}. */
+    public void expectMajority(boolean expected) {
+        loop.post(() -> distro.expectMajority(expected));
     }
 
     /** Starts replication as soon as this node is a member. Call once the peer transport is running. */
@@ -115,7 +122,7 @@ public final class Replication implements DistroListener<ServiceKey, ClientData>
             distro.members(ids);
         } else if (member) {
             started = true;
-            distro.start(ids, saved);
+            distro.start(ids, saved, savedMillis);
             saved = List.of();
         }
     }
