@@ -17,11 +17,10 @@ record Literals(Tokens tokens) {
         if (INTRODUCERS.contains(tokens.word())) {
             tokens.advance();
         }
-        if (tokens.kind() == Kind.STRING) {
-            return adjacentStrings();
-        }
         String value;
-        if (tokens.take("x")) {
+        if (tokens.kind() == Kind.STRING) {
+            value = tokens.value();
+        } else if (tokens.take("x")) {
             value = tokens.kind() == Kind.STRING ? unhex(tokens.value()) : null;
         } else if (tokens.word().startsWith("0x")) {
             value = unhex(tokens.value().substring(2));
@@ -32,16 +31,6 @@ record Literals(Tokens tokens) {
             tokens.advance();
         }
         return value;
-    }
-
-    private String adjacentStrings() throws IOException {
-        StringBuilder joined = new StringBuilder();
-        for (; tokens.kind() == Kind.STRING; tokens.advance()) {
-            if (joined.append(tokens.value()).length() > Tokens.LENGTH_MAX) {
-                throw tokens.tooLong();
-            }
-        }
-        return joined.toString();
     }
 
     private @Nullable String unhex(String digits) throws IOException {

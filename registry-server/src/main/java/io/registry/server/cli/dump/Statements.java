@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Statements {
 
-    /** Of all that is kept. In UTF-16 it takes up to twice as many bytes, which a heap of 256 MB holds. */
+    /** Of all that is kept. In UTF-16 it takes up to twice as many bytes. */
     private static final long KEPT_MAX = 64 << 20;
 
     /** What a row, a table or a column counts beside its texts. */
@@ -56,6 +56,9 @@ final class Statements {
 
     private String database = "";
     private long kept;
+
+    /** Whether the present statement may contain others, as a trigger does. */
+    private boolean hasBody;
 
     Statements(Tokens tokens) {
         this.tokens = tokens;
@@ -91,6 +94,7 @@ final class Statements {
             throw unknown;
         }
         tokens.advance();
+        hasBody = false;
         switch (verb) {
             case "insert", "replace" -> insert(verb.equals("replace"));
             case "create" -> create();
@@ -108,7 +112,15 @@ final class Statements {
             case "commit" -> awaited.remove("COMMIT");
             case "lock" -> awaited.put("UNLOCK TABLES", line);
             case "unlock" -> awaited.remove("UNLOCK TABLES");
-            case "analyze", "change", "flush", "grant", "optimize", "select", "show", "stop" -> {}
+            case "prepare", "execute" -> {
+                // The mysqldump of Percona Server tunes a storage engine in this way.
+                boolean tunes = tokens.take("s")
+                        && (!tokens.take("from") || tokens.word().matches("@.*(rocksdb|bulk_load).*"));
+                if (!tunes) {
+                    throw unknown;
+                }
+            }
+            case "analyze", "change", "deallocate", "flush", "grant", "optimize", "select", "show", "stop" -> {}
             default -> throw unknown;
         }
         skipUntil(any -> false);
@@ -120,8 +132,8 @@ final class Statements {
             if (tokens.kind() == Kind.END_OF_FILE) {
                 throw tokens.unexpected("';'");
             }
-            if (tokens.is("into") && before.matches("insert|replace|ignore") && !tokens.hasOwnDelimiter()) {
-                throw Tokens.refusal(tokens.line(), "an INSERT inside another statement", "';' before it, in " + MYSQL);
+            if (!hasBody && (tokens.is(";") || (tokens.is("into") && before.matches("insert|replace|ignore")))) {
+                throw Tokens.refusal(tokens.line(), "a statement inside another", "a delimiter before it, in " + MYSQL);
             }
             if (wanted.test(tokens)) {
                 return true;
@@ -151,8 +163,10 @@ final class Statements {
         String before = "";
         for (; tokens.kind() != Kind.DELIMITER && tokens.kind() != Kind.END_OF_FILE; tokens.advance()) {
             refuseOtherDialect();
-            if (tokens.is("into")) {
-                throw tokens.unexpected("';' after SET");
+            if (tokens.word().matches("into|for|;")) {
+                throw tokens.unexpected("the end of SET");
+            } else if (tokens.name().contains("no_backslash_escapes")) {
+                throw Tokens.refusal(tokens.line(), "the mode NO_BACKSLASH_ESCAPES", PLAIN_ROWS);
             } else if (tokens.is("=")) {
                 target = before;
                 if (target.equals("@old_sql_mode")) {
@@ -160,10 +174,7 @@ final class Statements {
                 }
             } else if (target.matches("(@@)?sql_mode")) {
                 if (before.equals("=")) {
-                    tokens.setMode(
-                            tokens.kind() == Kind.STRING || !tokens.word().contains("@") ? tokens.name() : "");
-                } else if (tokens.name().contains("no_backslash_escapes")) {
-                    throw Tokens.refusal(tokens.line(), "an expression for sql_mode", "a plain value");
+                    tokens.setAnsiQuotes(tokens.name().contains("ansi"));
                 }
                 if (tokens.is("@old_sql_mode")) {
                     awaited.remove("SET SQL_MODE=@OLD_SQL_MODE");
@@ -186,6 +197,7 @@ final class Statements {
     private void create() throws IOException {
         boolean replaces = tokens.take("or") && tokens.take("replace");
         if (!tokens.take("table")) {
+            hasBody = tokens.word().matches("definer|event|function|procedure|trigger");
             return;
         }
         boolean onlyIfAbsent = tokens.take("if") && tokens.take("not") && tokens.take("exists");
@@ -240,7 +252,7 @@ final class Statements {
 
     private void drop() throws IOException {
         boolean whole = tokens.take("database") || tokens.take("schema");
-        if (whole || tokens.take("table")) {
+        if (whole || tokens.take("table") || tokens.take("tables")) {
             if (tokens.take("if")) {
                 expect("exists");
             }
@@ -258,10 +270,14 @@ final class Statements {
     /** Tools add keys and counters after the rows. Anything that moves or removes a column would change their meaning. */
     private void alter() throws IOException {
         long line = tokens.line();
+        tokens.take("ignore");
         if (tokens.take("table")) {
             Name name = name();
             if (kindOf(name) != null && skipUntil(token -> token.word().matches("drop|rename|change|after|first"))) {
                 throw notUnderstood(line, "alter", name.table());
+            }
+            if (skipUntil(token -> token.is("rename"))) {
+                skipUnlessItChanges("alter", line);
             }
         }
     }

@@ -44,7 +44,6 @@ final class Tokens {
     private long nextLine = 1;
 
     private String delimiter = ";";
-    private boolean backslashEscapes = true;
     private boolean ansiQuotes;
     private boolean inVersionedComment;
 
@@ -111,10 +110,8 @@ final class Tokens {
         }
     }
 
-    /** Takes a value of {@code sql_mode} in lower case. */
-    void setMode(String mode) {
-        backslashEscapes = !mode.contains("no_backslash_escapes");
-        ansiQuotes = mode.contains("ansi");
+    void setAnsiQuotes(boolean on) {
+        ansiQuotes = on;
     }
 
     /** Reads the argument of the client's command {@code DELIMITER}, which is the present token. */
@@ -132,11 +129,6 @@ final class Tokens {
         delimiter = text.toString();
         kind = Kind.DELIMITER;
         advance();
-    }
-
-    /** Returns whether statements may contain others, as the body of a trigger does. */
-    boolean hasOwnDelimiter() {
-        return !delimiter.equals(";");
     }
 
     void advance() throws IOException {
@@ -204,7 +196,7 @@ final class Tokens {
             }
             if (c == quote) {
                 read();
-            } else if (c == '\\' && kind == Kind.STRING && backslashEscapes) {
+            } else if (c == '\\' && kind == Kind.STRING) {
                 c = readWithin("a text");
                 if (c == '%' || c == '_') {
                     append('\\');

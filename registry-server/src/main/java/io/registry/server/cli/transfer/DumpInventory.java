@@ -199,7 +199,8 @@ final class DumpInventory implements Inventory {
                 .toList();
         if (!edited.isEmpty()) {
             notes.add("texts that do not match their column md5: " + edited.size() + ", such as " + edited.get(0)
-                    + "; they are taken as they stand, so unless somebody has edited the dump, check its encoding");
+                    + "; they are taken as they stand, so unless somebody has edited the dump,"
+                    + " check its encoding and line endings");
         }
         return notes;
     }

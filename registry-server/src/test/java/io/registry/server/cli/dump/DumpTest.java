@@ -100,16 +100,17 @@ class DumpTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
-            +(1, 'a', 'it''s' " ""so"" " '\\q\\%\\_');                                     | it's "so" q\\%\\_
+            +(1, 'a', 'it''s'), (2, 'b', "is ""so"" \\q\\%\\_");                             | it's,is "so" q\\%\\_
             +(1, 'a', 0xE4B8AD), (2, 'b', x'61'), (3, 'c', _utf8mb4'b'), (4, 'd', N'c');  | 中,a,b,c
             +(1, 'a', '-- /* # ;') /* ' */, # '~(2, 'b', 7); -- '                         | -- /* # ;,7
             -----~use nacos~+(NULL, 'a', 'x'), (NULL, 'b', 'y'), (LAST_INSERT_ID(), 'c', 'z'); | x,y,z
-            SET SESSION sql_mode = 'NO_BACKSLASH_ESCAPES'; +(1, 'a', 'C:\\n\\');           | C:\\n\\
             SET sql_mode = ANSI; INSERT "config_info" ("content") VALUE ('x');            | x
             +(1, 'a', 'x'); REPLACE config_info (id, data_id, content) VALUES (1, 'b', 'y'); | y
             +(1, 'a', 'x'); INSERT IGNORE config_info (data_id, content) VALUES ('a', 'y'); | x
             +(1, 'a', 'x'); DELETE FROM config_info; +(1, 'a', 'y');                      | y
             +(1, 'a', 'x'); DROP TABLE IF EXISTS a, config_info; +(1, 'a', 'y');          | y
+            +(1, 'a', 'x'); DROP TABLES config_info; +(2, 'b', 'y');                      | y
+            /*!50717 PREPARE s FROM @rocksdb_enable_bulk_load */; EXECUTE s; DEALLOCATE PREPARE s; +(1, 'a', 'x'); | x
             +(1, 'a', 'x'); ALTER TABLE config_info ADD PRIMARY KEY (id), MODIFY id int;  | x
             +(1, 'a', 'x'); UPDATE his_config_info SET a = 1; DELETE FROM b WHERE c;      | x
             DELIMITER $$~CREATE TRIGGER t BEGIN +(2, 'b', 'y'); END$$~DELIMITER ;~+(1, 'a', 'x'); | x
@@ -137,7 +138,16 @@ class DumpTest {
             +(1, 'a', 'x'), (1, 'b', 'y');                         | a second row
             +(1, 'a');                                             | 2 values in a row of config_info (expected: 3)
             INSERT INTO config_info (tenant) VALUES ('dev');       | 'tenant' (expected: a column
-            +(1, 'a', 'x'); INSERT INTO a VALUES (1)~+(2, 'b', 'y'); | line 2: an INSERT inside another statement
+            +(1, 'a', 'x'); INSERT INTO a VALUES (1)~+(2, 'b', 'y'); | line 2: a statement inside another
+            DELIMITER $$~DROP PROCEDURE p; UPDATE config_info SET content = 'hush'$$ | line 2: a statement inside another
+            DELIMITER $$~SET @a = 1; DELETE FROM config_info$$     | line 2: ';' (expected: the end of SET
+            SET STATEMENT a = 1 FOR DELETE FROM config_info;       | 'for' (expected: the end of SET
+            SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES';          | the mode NO_BACKSLASH_ESCAPES
+            PREPARE s FROM @patch;                                 | 'prepare' (expected: a statement
+            EXECUTE IMMEDIATE 'hush';                              | 'execute' (expected: a statement
+            ALTER IGNORE TABLE config_info DROP COLUMN type;       | ALTER of config_info
+            ALTER TABLE edited RENAME TO config_info;              | ALTER of config_info
+            +(1, 'a', 'hush' 'hush');                              | a text in quotes (expected: a plain value
             +(1, 'a', 'x');~+(2, 'b', 'hush~hush                   | line 2: the file is cut off in a text
             +(1, 'a', 'x')                                         | the file is cut off in a statement
             BEGIN;~+(1, 'a', 'x');                                 | (expected: COMMIT, to match line 1)

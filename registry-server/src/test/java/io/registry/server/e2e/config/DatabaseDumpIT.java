@@ -110,8 +110,6 @@ class DatabaseDumpIT {
             "\r\n",
             "\r",
             "\\\r\n",
-            "' '",
-            "' /* ' */ '",
             "\n-- a\n",
             "\n\n",
             "#",
