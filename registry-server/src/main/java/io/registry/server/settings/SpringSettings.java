@@ -38,6 +38,8 @@ public final class SpringSettings {
         EXPECTED,
         /** Applies, with a warning. */
         NAMED,
+        /** Has no effect, with a warning. It is not hidden, since a placeholder may name it. */
+        REPLACED,
         /** Hidden from Spring, with a warning. As an argument it applies, since that is meant for this server. */
         IGNORED
     }
@@ -54,7 +56,7 @@ public final class SpringSettings {
 
     /** The server's own settings of HTTPS replace all of Spring's, also those from arguments. */
     private static final Rule REPLACED_SSL =
-            new Rule("serverssl", Effect.IGNORED, "none; with registry.tls.http=required, server.ssl.* is ignored");
+            new Rule("serverssl", Effect.REPLACED, "none; with registry.tls.http=required, server.ssl.* is ignored");
 
     /** The first match counts. */
     private static final List<Rule> RULES = List.of(
@@ -135,13 +137,12 @@ public final class SpringSettings {
         }
         Set<String> ignored = new TreeSet<>();
         namesByRule.forEach((rule, names) -> {
-            boolean hide = rule.equals(REPLACED_SSL)
-                    || (rule.effect() == Effect.IGNORED && !(source instanceof CommandLinePropertySource<?>));
+            boolean hide = rule.effect() == Effect.IGNORED && !(source instanceof CommandLinePropertySource<?>);
             if (hide) {
                 ignored.addAll(names);
             }
             if (rule.effect() != Effect.EXPECTED) {
-                warnings.add((hide ? "not used: " : "passed to Spring unchecked: ")
+                warnings.add((hide || rule.effect() == Effect.REPLACED ? "not used: " : "passed to Spring unchecked: ")
                         + shown(names) + " (expected: " + rule.expected() + "; from "
                         + (variables ? "the environment" : source.getName()) + ")");
             }
