@@ -203,7 +203,7 @@ public final class ApiServlet extends HttpServlet {
 
     /** Rejects an oversized body, then drains it for a while so that the sender sees the response. */
     private void refuse(Exchange exchange, RequestBody body, ServletInputStream in) throws IOException {
-        exchange.servlet.setHeader("Connection", "close");
+        UnreadBodies.announceClose(exchange.request, exchange.servlet);
         AsyncContext async = exchange.request.startAsync(exchange.request, exchange.servlet);
         ResponseWriter.writeAhead(tooLarge(exchange), exchange.servlet);
         AsyncBodyReader.begin(async, in, body, problem -> {

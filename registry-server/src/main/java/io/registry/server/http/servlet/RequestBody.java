@@ -55,7 +55,7 @@ final class RequestBody {
     static @Nullable RequestBody of(
             HttpServletRequest request, Dialect dialect, @Nullable Route route, BodyBudget budget) {
         long announced = request.getContentLengthLong();
-        if (!isAnnounced(request)) {
+        if (!UnreadBodies.isAnnounced(request)) {
             return null;
         }
         RequestBody body =
@@ -64,12 +64,6 @@ final class RequestBody {
             body.throwAway();
         }
         return body;
-    }
-
-    /** Returns whether a body follows the headers of a request, of whatever type. */
-    static boolean isAnnounced(HttpServletRequest request) {
-        long length = request.getContentLengthLong();
-        return length > 0 || (length < 0 && request.getHeader("Transfer-Encoding") != null);
     }
 
     /**
@@ -151,7 +145,9 @@ final class RequestBody {
 
     /** Returns the content type for a message, or null if there is no body. */
     static @Nullable String type(HttpServletRequest request) {
-        return isAnnounced(request) ? Objects.requireNonNullElse(request.getContentType(), "not named") : null;
+        return UnreadBodies.isAnnounced(request)
+                ? Objects.requireNonNullElse(request.getContentType(), "not named")
+                : null;
     }
 
     static boolean isRead(HttpServletRequest request, Dialect dialect, @Nullable Route route) {

@@ -26,7 +26,7 @@ public final class UnreadBodies extends ValveBase {
 
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
-        if (!RequestBody.isAnnounced(request)) {
+        if (!announcesBody(request)) {
             getNext().invoke(request, response);
             return;
         }
@@ -35,6 +35,27 @@ public final class UnreadBodies extends ValveBase {
         if (!request.isAsync()) {
             giveUpUnread(request, response);
         }
+    }
+
+    /** HTTP/2 needs no header for a body: it ends the stream with the headers if none follows. */
+    private static boolean announcesBody(Request request) {
+        long length = request.getContentLengthLong();
+        if (length >= 0) {
+            return length > 0;
+        }
+        return isHttp2(request)
+                ? !request.getCoyoteRequest().isFinished()
+                : request.getHeader("Transfer-Encoding") != null;
+    }
+
+    /** A request that cannot be parsed has no protocol. */
+    private static boolean isHttp2(HttpServletRequest request) {
+        return "HTTP/2.0".equals(request.getProtocol());
+    }
+
+    /** Returns whether a request came with a body, of whatever type, even if that has been read since. */
+    static boolean isAnnounced(HttpServletRequest request) {
+        return request.getAttribute(REQUEST) != null;
     }
 
     /** Returns whether the whole body can be read without blocking. The stream's {@code available()} is at most 1. */
@@ -56,6 +77,13 @@ public final class UnreadBodies extends ValveBase {
             inner.getCoyoteRequest().action(ActionCode.DISABLE_SWALLOW_INPUT, null);
             // Tomcat treats the action as a server error and changes the status.
             response.setStatus(status);
+            announceClose(request, response);
+        }
+    }
+
+    /** HTTP/2 ends only the stream, and its clients discard a response that has this header. */
+    static void announceClose(HttpServletRequest request, HttpServletResponse response) {
+        if (!isHttp2(request)) {
             response.setHeader("Connection", "close");
         }
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** HTTPS with HTTP/2 turned on, as curl sees it. The JDK reads its policy once, so the server is a process. */
 @Tag("access")
@@ -39,7 +40,9 @@ class HttpsIT {
                 "--server.http2.enabled=true",
                 "--server.ssl.enabled-protocols=TLSv1.2",
                 "--registry.tls.http=required",
-                "--registry.tls.certificate=" + own.certificate(),
+                // A placeholder may name a property that is ignored.
+                "--server.ssl.certificate=" + own.certificate(),
+                "--registry.tls.certificate=${server.ssl.certificate}",
                 "--registry.tls.private-key=" + own.key());
         server.launch();
         server.awaitReady();
@@ -67,6 +70,31 @@ class HttpsIT {
                 "Listening-Configs=absent%02HTTPS%02%01");
 
         assertThat(answer).isEqualTo("200 over HTTP/2");
+    }
+
+    /** For HTTP/2, curl drops this header and sends no length, as Node.js does by default. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 90_000})
+    void aBodyWithoutALengthIsReadOverHttp2(int length) {
+        String entry = "dataId=unmeasured" + length + "&group=HTTPS";
+        String text = "x".repeat(length);
+
+        assertThat(curl(
+                        "localhost",
+                        "/v1/cs/configs",
+                        "-H",
+                        "Transfer-Encoding: chunked",
+                        "-d",
+                        entry + "&content=" + text))
+                .isEqualTo("true200 over HTTP/2");
+        assertThat(curl("localhost", "/v1/cs/configs?" + entry)).isEqualTo(text + "200 over HTTP/2");
+    }
+
+    @Test
+    void aBodyThatIsTooLargeGetsItsErrorOverHttp2(@TempDir Path directory) throws IOException {
+        Path body = Files.writeString(directory.resolve("body"), "x".repeat(3_000_000));
+
+        assertThat(curl("localhost", "/v1/ns/instance", "-d", "@" + body)).contains("413 over HTTP/2");
     }
 
     @Test
