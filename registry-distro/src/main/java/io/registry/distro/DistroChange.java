@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param after the new record or tombstone; null if the record was dropped without a tombstone
  * @param keys the changed parts, in a defined order; empty if only version or owner changed. Must not be modified
  * @param cause the cause of {@code after}, or a local one: {@link Cause#RESTORED}, {@link Cause#FORGOTTEN},
- *     {@link Cause#OUTDATED}, or {@link
- *     Cause#WITHDRAWN} for an orphan whose successor deregistered the same instance
+ *     {@link Cause#OUTDATED}, or {@link Cause#WITHDRAWN} for an orphan whose successor deregistered the same instance
  * @param <K> the key of a part of the data
  * @param <D> the data that clients publish
  */

@@ -99,9 +99,9 @@ final class SavedRecords<K, D> {
         savedMillis = Math.max(millis, records.isEmpty() ? NONE : UNDATED);
     }
 
-    /** Returns the time for this node's digests. */
+    /** Returns the time for this node's digests. A settled node that announced none would pass for one that kept running. */
     long announcedMillis() {
-        return savedMillis;
+        return isSettled() ? Math.max(savedMillis, UNDATED) : savedMillis;
     }
 
     /** See {@link DistroProtocol#savedMillis}. */
@@ -176,12 +176,14 @@ final class SavedRecords<K, D> {
         }
     }
 
-    /** Without a snapshot, a node knows all that a majority does. With one, it must have been able to expire its records. */
+    /** A node must have been able to expire its records. Without a snapshot, it is enough to be part of a ready majority. */
     private boolean hasKeptRunning() {
-        boolean settled = bootstrap.state(node.nowMillis()) == NodeState.SETTLED;
-        return savedMillis == NONE
-                ? settled || (bootstrap.isReady() && isMajority(readyPeers() + 1))
-                : settled && ownership.mayForget();
+        return (isSettled() && ownership.mayForget())
+                || (savedMillis == NONE && bootstrap.isReady() && isMajority(readyPeers() + 1));
+    }
+
+    private boolean isSettled() {
+        return bootstrap.state(node.nowMillis()) == NodeState.SETTLED;
     }
 
     /** Where the snapshots are equally old, a settled member or a ready majority has seen what clients have done since. */
@@ -192,7 +194,7 @@ final class SavedRecords<K, D> {
         if (!member.state().isReady() || isOutdated(member.id())) {
             return false;
         }
-        boolean settled = gaveWayToSettled || bootstrap.state(node.nowMillis()) == NodeState.SETTLED;
+        boolean settled = gaveWayToSettled || isSettled();
         return (member.state() == NodeState.SETTLED && !settled) || (unrestored != null && isMajority(readyPeers()));
     }
 

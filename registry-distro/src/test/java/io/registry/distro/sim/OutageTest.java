@@ -87,6 +87,17 @@ class OutageTest {
     }
 
     @Test
+    void aMemberWithoutASnapshotGivesWayAlthoughItHasRunAloneForALease() {
+        outageAfterTheFailureOfC().restart("c").after(120);
+
+        story.restartWarm("a").restartWarm("b").untilReady("a").untilReady("b");
+
+        assertThat(story.after(2).shownEverywhere()).containsExactly("later", "live");
+        story.neverWithout("later", 20);
+        assertThat(story.after(15).shownEverywhere()).containsExactly("live");
+    }
+
+    @Test
     void anOlderSnapshotGivesWayAlthoughItsMemberHasRunAloneForALease() {
         outageAfterTheFailureOfC().restartWarm("c").after(120);
 

@@ -378,9 +378,8 @@ public final class RaftLog implements PersistentLog {
             return current == null || !disk.fits(LogSizes.CHUNK_BYTES_MAX);
         }
         long now = nanos.getAsLong();
-        // A member that half of the cluster refuses would serve apart from the others, and let a rollout go on. If
-        // fewer
-        // refuse, the fault may be theirs.
+        // A member that half of the cluster refuses would serve apart from the others, and let a rollout go on.
+        // If fewer refuse, the fault may be theirs.
         Map<String, String> refusals = refusals();
         boolean refused = !refusals.isEmpty()
                 && 2 * refusals.size() >= membership.members().size();
