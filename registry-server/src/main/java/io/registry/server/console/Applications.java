@@ -27,13 +27,11 @@ final class Applications {
     /** {@code guessed} is whether only an IP address ties the subscriber to the provider. */
     record Match(Providers.Provider provider, boolean guessed) {}
 
-    private record Host(String address, String declared) {}
-
     private final Core core;
     private final List<Grant> readable;
     private final Map<String, Providers> byNamespace = new HashMap<>();
     private final Map<ClientId, Optional<String>> subscribers = new HashMap<>();
-    private final Map<Host, Optional<String>> listeners = new HashMap<>();
+    private final Map<String, List<String>> namesByAddress = new HashMap<>();
     private @Nullable Map<String, Set<Published>> byHost;
 
     /** An inferred name reveals a service, so it needs one of {@code readable}. An older member sends none. */
@@ -76,7 +74,7 @@ final class Applications {
                         client,
                         any -> match(namespace, client, who)
                                 .map(match -> match.provider().main())
-                                .filter(this::isReadable)
+                                .filter(main -> mayBeClient(main) && isReadable(main))
                                 .map(ApplicationNames::inferred))
                 .orElse(null);
     }
@@ -90,24 +88,29 @@ final class Applications {
         if (readable.isEmpty() || ApplicationNames.declared(listener.application()) != null) {
             return null;
         }
-        return listeners
-                .computeIfAbsent(new Host(listener.address(), listener.claims().address()), this::onlyApplication)
-                .orElse(null);
+        List<String> names = Stream.of(listener.address(), listener.claims().address())
+                .flatMap(address -> namesByAddress.computeIfAbsent(address, this::namesAt).stream())
+                .distinct()
+                .toList();
+        return names.size() == 1 && !names.get(0).isEmpty() ? names.get(0) : null;
     }
 
-    private Optional<String> onlyApplication(Host host) {
+    /** Returns at most two names, since a proxy's address has those of all applications. One that names no client is empty. */
+    private List<String> namesAt(String address) {
         Map<String, Set<Published>> all = byHost == null
                 ? new Providers(core.local().services().services(), core.clientCatalog()).byHost()
                 : byHost;
         byHost = all;
-        List<Published> there = Stream.of(host.address(), host.declared())
-                .flatMap(address -> all.getOrDefault(address, Set.of()).stream())
+        return all.getOrDefault(address, Set.of()).stream()
+                .map(each -> mayBeClient(each) && isReadable(each) ? ApplicationNames.inferred(each) : "")
+                .distinct()
+                .limit(2)
                 .toList();
-        List<String> names =
-                there.stream().map(ApplicationNames::inferred).distinct().toList();
-        // A persistent instance is usually no client, but a database or the like.
-        boolean named = there.stream().allMatch(each -> each.instance().ephemeral() && isReadable(each));
-        return named && names.size() == 1 ? Optional.of(names.get(0)) : Optional.empty();
+    }
+
+    /** A persistent instance is usually no client, but a database or the like. */
+    private static boolean mayBeClient(Published published) {
+        return published.instance().ephemeral();
     }
 
     private boolean isReadable(Published published) {

@@ -328,6 +328,21 @@ class ConsoleCallsTest implements NamingCallsContract {
     }
 
     @Test
+    void aConsumerIsNotNamedAfterAPersistentInstanceOnItsHost() {
+        String consumers = "admin/ns/consumers?serviceName=reports";
+        there.call("POST", "admin/ns/instance?serviceName=database&ip=127.9.3.1&port=3306&ephemeral=false");
+        there.await("admin/ns/catalog?search=database", "instances", "1");
+        try (Application job = Application.connect(there, "unknown", "127.9.3.1")) {
+            job.subscribe("reports", "");
+
+            here.await(consumers, "ip", "127.9.3.1");
+            assertThat(here.values(consumers, "inferredApplication")).isEmpty();
+        } finally {
+            there.call("DELETE", "admin/ns/instance?serviceName=database&ip=127.9.3.1&port=3306&ephemeral=false");
+        }
+    }
+
+    @Test
     void aListenerIsNamedOnlyWhileOneApplicationRegistersFromItsAddress() {
         String entry = "?groupName=DEFAULT_GROUP&dataId=shared.yaml";
         String listeners = "admin/cs/config/listeners" + entry;
