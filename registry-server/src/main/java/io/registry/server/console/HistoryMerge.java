@@ -46,7 +46,7 @@ final class HistoryMerge {
             if (newest.events().isEmpty()) {
                 break;
             }
-            rows.add(withCopies(newest.events().remove(), newest.member()));
+            rows.add(withCopies(newest.events().remove(), newest));
         }
         return rows;
     }
@@ -69,14 +69,15 @@ final class HistoryMerge {
         return source.events().element().atMillis();
     }
 
-    private Row withCopies(Event event, String member) {
+    private Row withCopies(Event event, Remaining source) {
+        String member = source.member();
         Map<String, Event> copies = new TreeMap<>(Map.of(member, event));
         for (Remaining other : sources) {
             if (!other.member().equals(member) && !LOCAL_KINDS.contains(event.kind())) {
                 other.events().stream()
                         .filter(each -> isCopy(event, each))
                         .findFirst()
-                        .or(() -> sameRemoval(event, other.events()))
+                        .or(() -> sameRemoval(event, source.events(), other.events()))
                         .ifPresent(copy -> {
                             other.events().remove(copy);
                             copies.put(other.member(), copy);
@@ -92,16 +93,22 @@ final class HistoryMerge {
         return new Row(best, List.copyOf(copies.keySet()));
     }
 
-    /** Returns the removal that is the last thing that another member knows of a removed instance. */
-    private static Optional<Event> sameRemoval(Event event, Deque<Event> others) {
+    /**
+     * Returns the removal that is the last thing that another member knows of a removed instance. If that member has missed
+     * the instance's return, its removal belongs to one of the {@code earlier} events instead.
+     */
+    private static Optional<Event> sameRemoval(Event event, Deque<Event> earlier, Deque<Event> others) {
         if (!event.kind().equals("gone")) {
             return Optional.empty();
         }
         return others.stream()
                 .filter(each -> (each.kind().equals("came") || each.kind().equals("gone")) && isSamePlace(event, each))
                 .findFirst()
-                .filter(each ->
-                        each.kind().equals("gone") && event.atMillis() - each.atMillis() <= SAME_REMOVAL_MILLIS);
+                .filter(each -> each.kind().equals("gone") && event.atMillis() - each.atMillis() <= SAME_REMOVAL_MILLIS)
+                .filter(each -> earlier.stream()
+                        .noneMatch(own -> own.kind().equals("gone")
+                                && isSamePlace(own, each)
+                                && own.atMillis() >= each.atMillis() - SAME_MILLIS));
     }
 
     private static boolean isSamePlace(Event a, Event b) {

@@ -5,6 +5,7 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.Version;
+import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.client.Published;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublishedAddresses {
 
-    private record Ending(Version version, Cause cause) {}
+    private record Ending(Version version, Cause cause, boolean imported) {}
 
     private final Map<InstanceKey, Integer> records = new HashMap<>(2);
 
-    /** How a client last left an address that other records still hold. */
+    /** How a connection last left an address that other records still hold. */
     private final Map<InstanceKey, Ending> endings = new HashMap<>(2);
 
     /** Returns whether the address is new. */
@@ -34,20 +35,25 @@ final class PublishedAddresses {
 
     /**
      * Returns why the address is gone, or null if another record holds it. An old connection that expires after its
-     * successor has ended is not the reason.
+     * successor has ended is not the reason. Heartbeats succeed no connection, and a mirror's imports only other imports.
      */
     @Nullable
     Cause remove(InstanceKey address, DistroRecord<?> record, Cause cause) {
-        boolean expired = record.kind() == ClientKind.CONNECTION
-                && (cause == Cause.FORGOTTEN || cause == Cause.TIMED_OUT || cause == Cause.OMITTED);
+        boolean connection = record.kind() == ClientKind.CONNECTION;
+        boolean imported = MirrorIds.isImports(record.client());
+        boolean expired =
+                connection && (cause == Cause.FORGOTTEN || cause == Cause.TIMED_OUT || cause == Cause.OMITTED);
         if (records.computeIfPresent(address, (any, count) -> count == 1 ? null : count - 1) != null) {
-            if (!expired) {
-                endings.put(address, new Ending(record.version(), cause));
+            if (connection && !expired) {
+                endings.put(address, new Ending(record.version(), cause, imported));
             }
             return null;
         }
         Ending other = endings.remove(address);
-        return expired && other != null && other.version().compareTo(record.version()) > 0 ? other.cause() : cause;
+        if (!expired || other == null || other.imported() != imported) {
+            return cause;
+        }
+        return other.version().isAfter(record.version()) ? other.cause() : cause;
     }
 
     void recount(Collection<Published> publications) {
