@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
@@ -166,8 +165,11 @@ public final class BeanRefresh {
             } else {
                 behind.add(name);
             }
-            log.atLevel(retried.contains(name) ? Level.DEBUG : Level.WARN)
-                    .log("a bean cannot follow a change now: {}", failure.detail());
+            if (retried.contains(name)) {
+                log.debug("a bean is still behind: {}", failure.detail());
+            } else {
+                log.warn("a bean cannot follow a change now: {}", failure.detail());
+            }
             return null;
         } finally {
             scoped.close();

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.TypeConverter;
@@ -169,11 +168,12 @@ final class PropertiesBeans {
                         undo.apply();
                     }
                 } catch (RuntimeException e) {
-                    log.atLevel(backlogs.containsKey(bean.name) ? Level.DEBUG : Level.WARN)
-                            .log(
-                                    "{} fails with its old values: {}",
-                                    bean.name,
-                                    RefreshFailure.rejected(e, false).detail());
+                    String cause = RefreshFailure.rejected(e, false).detail();
+                    if (backlogs.containsKey(bean.name)) {
+                        log.debug("{} still fails with its old values: {}", bean.name, cause);
+                    } else {
+                        log.warn("{} fails with its old values: {}", bean.name, cause);
+                    }
                     boolean restored = !touched || (undo != null && undo.copied);
                     fails |= restored;
                     if (!restored || (touched && BeanTraits.hasDestroyCallback(bean.instance))) {
