@@ -55,7 +55,7 @@ final class Connection {
     private final Executor transport;
     private final CallerAddress source;
     private final long openedMillis;
-    private final long openedNanos;
+    private volatile long unusedSinceNanos;
     private final AtomicReference<State> state = new AtomicReference<>(State.PENDING);
     private final AtomicLong unfinishedBytes = new AtomicLong();
     private final AtomicLong firstExpiry = new AtomicLong(Principal.NO_END);
@@ -93,7 +93,7 @@ final class Connection {
         this.source = new CallerAddress(remote.getAddress().getHostAddress(), "", proxied);
         this.origin = Origin.of(Origin.Protocol.GRPC, source);
         this.openedMillis = openedMillis;
-        this.openedNanos = nowNanos;
+        this.unusedSinceNanos = nowNanos;
         this.activeNanos = nowNanos;
     }
 
@@ -126,8 +126,13 @@ final class Connection {
         return openedMillis;
     }
 
-    long ageNanos(long nowNanos) {
-        return nowNanos - openedNanos;
+    /** Returns how long a transport without a client has been open, or how long ago its client has ended the stream. */
+    long unusedNanos(long nowNanos) {
+        return nowNanos - unusedSinceNanos;
+    }
+
+    void unused(long nowNanos) {
+        unusedSinceNanos = nowNanos;
     }
 
     State state() {

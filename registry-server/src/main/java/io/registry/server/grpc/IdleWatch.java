@@ -110,7 +110,7 @@ final class IdleWatch {
             if ((blocked || inactive) && connection.probe() == 0) {
                 probes.add(probe(connection, blocked, now));
             }
-        } else if (connection.state() != State.JOINING && connection.ageNanos(now) >= setupTimeout.toNanos()) {
+        } else if (connection.state() != State.JOINING && connection.unusedNanos(now) >= setupTimeout.toNanos()) {
             counters.setupTimeouts.increment();
             manager.evict(connection, Status.UNAVAILABLE.withDescription("the connection was not set up in time"));
         }

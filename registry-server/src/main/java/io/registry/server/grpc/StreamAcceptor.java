@@ -195,6 +195,8 @@ final class StreamAcceptor implements ServerCallHandler<Envelope, OutboundEnvelo
         private void ended() {
             // A transport may have more streams. Only the one that carried the setup ends the client.
             if (isTheStream()) {
+                // A client that has moved may still wait for the answers to its calls.
+                connection.unused(nanos.getAsLong());
                 manager.ended(connection);
             }
         }

@@ -101,6 +101,20 @@ class IdleWatchTest {
     }
 
     @Test
+    void transportOfAClientThatHasMovedStaysOpenForItsLastCalls() {
+        GrpcFixture.Client client = node.connect();
+        advance(18);
+
+        client.stream().listener().onHalfClose();
+        advance(13);
+        assertThat(client.connection().registered()).isFalse();
+        assertThat(node.closed).isEmpty();
+
+        advance(6);
+        assertThat(node.closed).contains(client.connection().remote());
+    }
+
+    @Test
     void aRoundThatFailsIsFollowedByOthers() {
         GrpcFixture.Client client = node.connect();
         AtomicBoolean failed = new AtomicBoolean();
