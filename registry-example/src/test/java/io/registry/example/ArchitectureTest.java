@@ -65,8 +65,6 @@ class ArchitectureTest {
                         "io.micrometer.core.instrument.binder",
                         "org.yaml.snakeyaml..",
                         "org.springframework..",
-                        // Spring's own logging API, which comes with spring-core.
-                        "org.apache.commons.logging",
                         "reactor..",
                         "java..",
                         "org.slf4j",
