@@ -33,9 +33,9 @@ final class HttpConnections {
             throws IOException {
         InetAddress other = address == null || address.equals(InetAddress.getByName(url.getHost())) ? null : address;
         if (other != null && url.getProtocol().equals("http")) {
-            // The server stands in for a proxy. It then gets the whole URL as the request's target, which it must
-            // accept
-            // (RFC 9112, 3.2.2). The address goes as text, because the JDK would resolve its name again.
+            // The server stands in for a proxy. It then gets the whole URL as the target of the request,
+            // which it must accept (RFC 9112, 3.2.2).
+            // The address goes as text, because the JDK would resolve its name again.
             int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
             return (HttpURLConnection)
                     url.openConnection(new Proxy(Proxy.Type.HTTP, new InetSocketAddress(other.getHostAddress(), port)));
