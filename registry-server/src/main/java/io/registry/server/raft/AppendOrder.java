@@ -11,8 +11,8 @@ import org.apache.ratis.server.RaftServer;
 
 /**
  * Hands a leader's append requests to Ratis one at a time and in order. A request that timed out can still arrive, over
- * its own connection, beside or after the next. Ratis takes a request for a duplicate if one with the same first index is
- * running, and acknowledges entries that it never stored; a late one makes it forget later changes of the members.
+ * its own connection, beside or after the next. Ratis would acknowledge the entries that a running request has not synced
+ * yet; a late one makes it forget later changes of the members.
  *
  * <p><b>Threading</b>: thread-safe; blocks.
  */

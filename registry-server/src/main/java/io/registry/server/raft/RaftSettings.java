@@ -47,6 +47,9 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
+        // AppendOrder keeps a follower's requests in order. Ratis would queue them in the default pool of
+        // CompletableFuture, which starts a thread for each task on one or two processors.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     }
 
     private static void snapshots(RaftProperties properties) {
