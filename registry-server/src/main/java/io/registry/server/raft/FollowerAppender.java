@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Replicates the leader's log to one follower, one request at a time. It replaces the default appender of Ratis, which
  * sends an empty request instead of waiting entries when asked for a heartbeat, and ends at a timeout. Ratis then starts
  * another one that treats the follower as a joining server for the rest of the term, so this one outlives every failure.
- * It also sends each new commit index at once, so that a write through a follower waits for no heartbeat.
+ * It also sends a new commit index without waiting for the next heartbeat.
  *
  * <p><b>Threading</b>: {@link #run} on a thread of Ratis; {@link #confirmation} from any thread.
  */
@@ -49,6 +49,12 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** A follower begins no election within this time of a request. */
     private static final long LEASE_MILLIS = RaftSettings.ELECTION_MILLIS_MIN * 9 / 10;
+
+    /**
+     * How long a new commit index waits for a request that is sent anyway. No write waits for this: Ratis records its
+     * commit in a further entry, which goes out at once.
+     */
+    private static final long ANNOUNCE_MILLIS = 20;
 
     private static final int RETRY_MILLIS = 100;
 
@@ -144,8 +150,9 @@ final class FollowerAppender extends LogAppenderBase {
         boolean continues = previous != null || next == RaftLog.LEAST_VALID_LOG_INDEX;
         List<LogEntryProto> entries = !failing && snapshot == null && continues ? entriesFrom(next) : List.of();
         long commit = getRaftLog().getLastCommittedIndex();
-        long idleMillis = HEARTBEAT_MILLIS - getFollower().getLastRpcSendTime().elapsedTimeMs();
-        if (!failing && entries.isEmpty() && confirmations.isEmpty() && commit <= announcedCommit && idleMillis > 0) {
+        long idleMillis = (commit > announcedCommit ? ANNOUNCE_MILLIS : HEARTBEAT_MILLIS)
+                - getFollower().getLastRpcSendTime().elapsedTimeMs();
+        if (!failing && entries.isEmpty() && confirmations.isEmpty() && idleMillis > 0) {
             return idleMillis;
         }
         append(entries, previous, logEnd);
@@ -193,12 +200,13 @@ final class FollowerAppender extends LogAppenderBase {
     /** {@code logEnd} is the next index of the log from before the entries were read. */
     private void append(List<LogEntryProto> entries, @Nullable TermIndex previous, long logEnd) throws IOException {
         FollowerInfo follower = getFollower();
-        AppendEntriesRequestProto request =
-                getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
         List<CompletableFuture<@Nullable Void>> asked = new ArrayList<>();
         for (var next = confirmations.poll(); next != null; next = confirmations.poll()) {
             asked.add(next);
         }
+        // Made afterwards, so that it has the commit index for which those who asked are about to wait.
+        AppendEntriesRequestProto request =
+                getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
         Timestamp sent = Timestamp.currentTime();
         follower.updateLastRpcSendTime(entries.isEmpty());
         long last = entries.isEmpty()

@@ -119,6 +119,10 @@ final class Forwarding {
             return;
         }
         try {
+            if (member.follows()) {
+                send(proposal);
+                return;
+            }
             var unused = member.submit(proposal.entry).handle((reply, failure) -> {
                 if (reply != null && reply.isSuccess()) {
                     answer(proposal, () -> member.machine().result(reply.getLogIndex()));
@@ -126,7 +130,6 @@ final class Forwarding {
                 }
                 RegistryException refusal = Refusal.of(reply == null ? failure : reply.getException());
                 if (Refusal.isNotTaken(refusal)) {
-                    proposal.notTaken();
                     send(proposal);
                 } else {
                     proposal.answer.completeExceptionally(refusal);
@@ -152,6 +155,7 @@ final class Forwarding {
     }
 
     private void send(Proposal proposal) {
+        proposal.notTaken();
         if (count.incrementAndGet() > QUEUED_MAX) {
             count.decrementAndGet();
             proposal.answer.completeExceptionally(new RegistryException(

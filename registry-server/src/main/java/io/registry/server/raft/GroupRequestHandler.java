@@ -27,6 +27,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,25 +200,19 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
                 replies.add(CompletableFuture.failedFuture(e));
             }
         }
-        CompletableFuture<Void> all = CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0]))
-                .completeOnTimeout(null, PROPOSE_MILLIS, TimeUnit.MILLISECONDS);
+        Timestamp deadline = Timestamp.currentTime().addTimeMs(PROPOSE_MILLIS);
         List<Outcome> outcomes = new ArrayList<>();
         for (CompletableFuture<RaftClientReply> reply : replies) {
-            outcomes.add(outcome(reply, all));
+            outcomes.add(outcome(reply, deadline));
         }
         return outcomes;
     }
 
-    /**
-     * Waits for the outcome of one entry.
-     *
-     * @param all completes when the whole batch has finished or timed out
-     */
-    private static Outcome outcome(CompletableFuture<RaftClientReply> future, CompletableFuture<Void> all) {
+    /** Waits for the outcome of one entry. */
+    private static Outcome outcome(CompletableFuture<RaftClientReply> future, Timestamp deadline) {
         RegistryException refusal;
         try {
-            CompletableFuture.anyOf(future, all).get();
-            RaftClientReply reply = future.get(0, TimeUnit.NANOSECONDS);
+            RaftClientReply reply = future.get(-deadline.elapsedTimeMs(), TimeUnit.MILLISECONDS);
             if (reply.isSuccess()) {
                 return Outcome.done(reply.getLogIndex());
             }

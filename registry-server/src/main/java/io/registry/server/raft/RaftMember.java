@@ -41,6 +41,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
@@ -263,6 +264,12 @@ final class RaftMember implements AutoCloseable {
 
     boolean leads() throws IOException {
         return server.getDivision(group).getInfo().isLeader();
+    }
+
+    /** Returns whether this member runs, and leaves changes to another. */
+    boolean follows() throws IOException {
+        DivisionInfo info = server.getDivision(group).getInfo();
+        return info.getLifeCycleState().isRunning() && !info.isLeader();
     }
 
     /** A new leader rejects changes until it has applied the entries of earlier terms. */

@@ -82,6 +82,9 @@ public final class RaftPortSocket implements Closeable {
     /** Enough for the largest frame on a slow network. */
     private static final int SEND_MILLIS = 30_000;
 
+    /** The two sides take turns, so the system's buffer is empty before each frame, and takes this much at once. */
+    private static final int BUFFERED_BYTES_MAX = 8 << 10;
+
     private static final String CALLER = "caller";
     private static final String CALLED = "called";
 
@@ -240,14 +243,17 @@ public final class RaftPortSocket implements Closeable {
             throw new IOException(
                     "frame: " + frame.content().length + " bytes (expected: at most " + FRAME_BYTES_MAX + ")");
         }
-        var unused = withTimeout(socket, SEND_MILLIS, "frame not sent", () -> {
+        Step<Frame> write = () -> {
             out.writeInt(frame.content().length);
             out.writeByte(frame.kind());
             out.write(frame.content());
             out.write(sending.next(frame.kind(), frame.content()));
             out.flush();
             return frame;
-        });
+        };
+        var unused = frame.content().length <= BUFFERED_BYTES_MAX
+                ? write.take()
+                : withTimeout(socket, SEND_MILLIS, "frame not sent", write);
     }
 
     /** {@code millis} is the read timeout. */
