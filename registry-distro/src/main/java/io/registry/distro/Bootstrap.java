@@ -7,6 +7,10 @@ import io.registry.distro.port.DistroClock;
  * Tracks a node from start until it is settled. The node waits briefly for its peers, and becomes ready once it has
  * loaded their records. After a process pause it loads again and keeps the records it has.
  *
+ * <p>By default, a starting server waits up to 25 s to hear a majority, and then 5 s for the other members. Raft waits
+ * 30 s for a leader anyway, but counts from earlier in the start, so on a slow host a member that is alone can serve
+ * some seconds after that.
+ *
  * <p><b>Threading:</b> runs on the loop, except for {@link #isBehind}.
  */
 final class Bootstrap {

@@ -27,6 +27,11 @@ import org.slf4j.LoggerFactory;
  * from was current. A node that hears a member which knows better <i>gives way</i>: it loads that member's orphans in
  * place of its own, and announces that member's time from then on. So the result does not depend on who started first.
  *
+ * <p>A node depends on no snapshot once it is settled and has seen a majority. A member knows better if it depends on
+ * none, or on one that is over half a lease later. Unless its snapshot is that much older, it also does if it has
+ * settled first, or belongs to a majority that was ready before this node restored. No node accepts orphans from one
+ * with a clearly older snapshot. Members of 1.2.0 and earlier announce no time and never give way.
+ *
  * <p>The times are those of the hybrid clock, which all members shared while they ran. A wrong wall clock can therefore
  * make two snapshots seem equally old, in which case both count, but does not reverse their order.
  *

@@ -7,6 +7,25 @@
  * see. For each namespace and group in use, {@code ScopeWatch} takes at most one {@code Snapshot} a second,
  * {@code Changes} compares successive ones for the {@code Delta}, and {@code Documents} shares the encoded lists. Reads
  * never enter the loop.
+ *
+ * <p>The first id at an address has the record of that address. So an instance that is alone there is stored as every
+ * version stores it, and upgrades need no agreement. A status override is part of that record and not a persistent
+ * override: scripts set {@code OUT_OF_SERVICE} and restart at the same address, and the new process must get traffic.
+ *
+ * <p>{@code docs/reference/protocols.md} lists the main differences from Eureka's server. These are the minor ones:
+ *
+ * <ul>
+ *   <li>A heartbeat in the status {@code UNKNOWN} gets 200, not 404.
+ *   <li>An override with the status that the instance has is stored. Ending one that does not exist, with a
+ *       {@code value}, sets that status. One id in two applications has an override in each.
+ *   <li>A registration without {@code ipAddr} gets its {@code hostName}, and one without a known data center
+ *       {@code MyOwn}; Eureka refuses both. A missing {@code instanceId} is derived, a missing vip is the service's
+ *       name, and a missing {@code securePort} is a disabled 443.
+ *   <li>A vip is found in any case.
+ *   <li>The times in {@code leaseInfo} are 0, and {@code lastUpdatedTimestamp} is {@code lastDirtyTimestamp}.
+ *   <li>If an id changes its address, a delta also removes the old address. If a replica leaves, it also has one that
+ *       remains at its address. Its {@code versions__delta} is a digest of the changes, not a counter.
+ * </ul>
  */
 @NullMarked
 package io.registry.server.eureka;

@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The same calls go to Eureka's server and to ours, and must give the same statuses and lists. The calls avoid only the
- * differences that {@code docs/reference/protocols.md} lists.
+ * differences that {@code docs/reference/protocols.md} and the package {@code eureka} list.
  */
 @ExtendWith(SharedServer.class)
 @Tag("clients")

@@ -9,6 +9,10 @@
  * connection, so every version replicates and stores them, and the rules for orphans cover that member's death.
  * {@code MirrorIds} tells copies and those records by their ids. {@code Spread} keeps the members' connections on
  * different servers.
+ *
+ * <p>Without an election, copying never stops for one, and Nacos lists identical copies once; in exchange, each member
+ * adds its share of traffic and records. The id marks a copy because an operator at Nacos can overwrite metadata, but
+ * not the id.
  */
 @NullMarked
 package io.registry.server.mirror.sync;

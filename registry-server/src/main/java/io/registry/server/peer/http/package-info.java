@@ -1,6 +1,6 @@
 /**
  * Carries links as numbered HTTP requests, for networks that allow only the HTTP port between members. Unused with the
- * gRPC transport.
+ * gRPC transport. Bodies are finite because proxies buffer endless ones; {@code DatumWire} specifies the requests.
  */
 @NullMarked
 package io.registry.server.peer.http;
