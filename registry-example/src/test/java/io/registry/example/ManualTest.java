@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +24,10 @@ class ManualTest {
         return Page.all().stream()
                 .filter(page -> !page.name().startsWith("docs/internals/"))
                 .toList();
+    }
+
+    static List<Page> translations() throws IOException {
+        return Page.all().stream().filter(Page::isTranslation).toList();
     }
 
     @ParameterizedTest
@@ -60,10 +64,12 @@ class ManualTest {
                 .allMatch(Page.read("README.md")::resolves, "leads to a page and a heading");
     }
 
-    @Test
-    void theReadmeLinksToEveryPage() throws IOException {
-        assertThat(Page.read("README.md").text())
+    @ParameterizedTest
+    @CsvSource({"README.md, false", "README.zh.md, true"})
+    void theReadmeLinksToEveryPageOfItsLanguage(String readme, boolean translated) throws IOException {
+        assertThat(Page.read(readme).text())
                 .contains(Page.all().stream()
+                        .filter(page -> page.isTranslation() == translated)
                         .map(Page::name)
                         .filter(name -> name.startsWith("docs/"))
                         .toList());
@@ -120,17 +126,32 @@ class ManualTest {
         assertThat(example.shows("{a:1,b:2,at:1800000000000} more")).isFalse();
     }
 
-    @Test
-    void theReadmesShowTheSameCommandsAndLinks() {
-        assertThat(untranslated("README.zh.md")).isNotEmpty().isEqualTo(untranslated("README.md"));
+    @ParameterizedTest
+    @MethodSource("translations")
+    void aTranslationIsMarkedAndHasTheCodeAndLinksOfItsOriginal(Page page) throws IOException {
+        Page original = Page.read(Page.english(page.name()));
+
+        assertThat(page.text()).contains("本页由模型翻译");
+        assertThat(page.code()).isNotEmpty().containsExactlyElementsOf(original.code());
+        assertThat(targets(page)).isNotEmpty().containsExactlyInAnyOrderElementsOf(targets(original));
     }
 
-    private static List<String> untranslated(String page) {
-        return Pattern.compile("(?m)^(    |\\$ ).*|\\(docs/[^)]+\\)")
-                .matcher(Page.read(page).text())
-                .results()
-                .map(MatchResult::group)
-                .sorted()
-                .toList();
+    /**
+     * Returns the other files to which a page links, by their English names. A translated page has other headings, so
+     * its anchors are left out.
+     */
+    private static List<String> targets(Page page) throws IOException {
+        List<String> translated =
+                translations().stream().map(each -> Page.english(each.name())).toList();
+        List<String> targets = new ArrayList<>();
+        for (String link : page.links()) {
+            String file = link.split("#", 2)[0];
+            Path path = Path.of(page.name()).resolveSibling(file).normalize();
+            String target = Page.english(path.toString().replace('\\', '/'));
+            if (!file.isEmpty() && !target.equals(Page.english(page.name()))) {
+                targets.add(translated.contains(target) ? target : target + link.substring(file.length()));
+            }
+        }
+        return targets;
     }
 }

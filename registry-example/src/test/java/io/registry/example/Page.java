@@ -25,6 +25,8 @@ record Page(String name, String text) {
 
     private static final Pattern FENCED =
             Pattern.compile("^ *```(\\w*) *\\R(.*?)^ *```", Pattern.DOTALL | Pattern.MULTILINE);
+    private static final Pattern FENCED_OR_INDENTED =
+            Pattern.compile(FENCED.pattern() + "|^ {4}[^\\r\\n]*", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern HEADING = Pattern.compile("^#+ +(.+?) *$", Pattern.MULTILINE);
     private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):]+)\\)");
 
@@ -36,7 +38,7 @@ record Page(String name, String text) {
     static List<Page> all() throws IOException {
         Path root = Repository.root();
         List<Page> pages = new ArrayList<>();
-        for (String directory : List.of("", "docs/", "docs/reference/", "docs/internals/")) {
+        for (String directory : List.of("", "docs/", "docs/reference/", "docs/internals/", "docs/zh/")) {
             try (Stream<Path> files = Files.list(root.resolve(directory))) {
                 files.map(file -> directory + file.getFileName())
                         .filter(name -> name.endsWith(".md"))
@@ -55,6 +57,20 @@ record Page(String name, String text) {
         }
     }
 
+    /** Returns the name of the English page that the named one translates, or else the same name. */
+    static String english(String name) {
+        return name.replace("README.zh.md", "README.md").replace("docs/zh/", "docs/");
+    }
+
+    boolean isTranslation() {
+        return !english(name).equals(name);
+    }
+
+    /** Returns the fenced blocks and the indented lines, in their order. */
+    List<String> code() {
+        return FENCED_OR_INDENTED.matcher(text).results().map(MatchResult::group).toList();
+    }
+
     List<Block> blocks(String language) {
         return FENCED.matcher(text)
                 .results()
@@ -64,14 +80,18 @@ record Page(String name, String text) {
                 .toList();
     }
 
-    /** Returns the relative links that lead to no file, or to no heading in it. */
-    List<String> brokenLinks() {
+    /** Returns the relative links, as they are written. */
+    List<String> links() {
         return RELATIVE_LINK
                 .matcher(prose())
                 .results()
                 .map(link -> link.group(1))
-                .filter(link -> !resolves(link))
                 .toList();
+    }
+
+    /** Returns the relative links that lead to no file, or to no heading in it. */
+    List<String> brokenLinks() {
+        return links().stream().filter(link -> !resolves(link)).toList();
     }
 
     List<String> commitHashes() {

@@ -146,6 +146,7 @@ class ReleaseArchiveIT {
                         "/docs/",
                         "/docs/internals/",
                         "/docs/reference/",
+                        "/docs/zh/",
                         "/monitoring/",
                         "/systemd/");
     }

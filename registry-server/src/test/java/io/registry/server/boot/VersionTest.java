@@ -39,7 +39,7 @@ class VersionTest {
     @Test
     void manualNamesOnlyThePomVersion() throws IOException {
         List<String> spelled = new ArrayList<>();
-        for (String directory : List.of(".", "docs", "docs/reference", "docs/internals")) {
+        for (String directory : List.of(".", "docs", "docs/reference", "docs/internals", "docs/zh")) {
             try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
                 files.filter(file -> file.toString().endsWith(".md"))
                         .forEach(page -> SPELLED.matcher(read(page))
