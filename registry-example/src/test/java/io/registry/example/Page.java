@@ -68,7 +68,11 @@ record Page(String name, String text) {
 
     /** Returns the fenced blocks and the indented lines, in their order. */
     List<String> code() {
-        return FENCED_OR_INDENTED.matcher(text).results().map(MatchResult::group).toList();
+        return FENCED_OR_INDENTED
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .toList();
     }
 
     List<Block> blocks(String language) {
