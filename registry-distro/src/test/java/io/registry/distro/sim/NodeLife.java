@@ -6,6 +6,7 @@ import io.registry.distro.DistroPorts;
 import io.registry.distro.DistroProtocol;
 import io.registry.distro.member.Member;
 import io.registry.distro.message.DistroMessage;
+import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.DistroRecord;
@@ -266,6 +267,10 @@ public final class NodeLife implements DistroListener<String, Parts> {
         checks.changed(change);
         beats.changed(change);
         orphans.changed(change);
+        if (change.cause() == Cause.OUTDATED) {
+            // A saved record does not spread, even if it is all that is left of a registration.
+            world.noteIfLost(change.client());
+        }
         world.flaws().strike();
     }
 

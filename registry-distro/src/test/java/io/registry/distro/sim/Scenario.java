@@ -244,11 +244,12 @@ public final class Scenario {
 
     /** Lets time pass until a node is ready. */
     public Scenario untilReady(String node) {
-        for (int waited = 0; !life(node).isReady(); waited += STEP_MILLIS) {
+        for (int waited = 0; !life(node).isReady(); waited++) {
             if (waited > SETTLE_SECONDS * 1000) {
                 throw new Violation(node + " does not become ready");
             }
-            afterMillis(STEP_MILLIS);
+            // A whole load takes only a few of these.
+            afterMillis(1);
         }
         return this;
     }

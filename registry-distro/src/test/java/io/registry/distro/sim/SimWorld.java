@@ -113,10 +113,16 @@ public final class SimWorld implements Troubled {
 
     /** Notes which instances registered something that no node knows any more. */
     void noteWhatIsLost() {
-        for (BeatClientModel client : beatClients.values()) {
-            if (client.isSettled() && nodes.values().stream().noneMatch(node -> holdsContent(node, client))) {
-                client.contentIsLost();
-            }
+        beatClients.values().forEach(client -> noteIfLost(client.id()));
+    }
+
+    /** Notes it if this client is such an instance. */
+    void noteIfLost(ClientId id) {
+        BeatClientModel client = beatClients.get(id);
+        if (client != null
+                && client.isSettled()
+                && nodes.values().stream().noneMatch(node -> holdsContent(node, client))) {
+            client.contentIsLost();
         }
     }
 
