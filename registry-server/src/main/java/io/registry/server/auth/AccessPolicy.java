@@ -35,10 +35,6 @@ public final class AccessPolicy {
     private static final String UNCONFIRMED = NOT_ALLOWED
             + " An API token has ROLE_ADMIN from a group only while the last login of its user lasts (expected: a new login)";
 
-    /** The server is starting or busy, or a login source is down. No login or permission mends that, so it is not reported. */
-    private static final Authenticator.Identity UNCHECKED =
-            Authenticator.Identity.unknown("the credentials cannot be checked now");
-
     private static final int CACHED_MAX = 16_384;
 
     private final PersistentStore store;
@@ -122,7 +118,7 @@ public final class AccessPolicy {
     /** Like {@link #decide}, for something that a user was granted earlier and still holds. Ignores the credentials. */
     public Decision decideAgain(Attempt attempt, Principal user, Rule rule, Resource resource) {
         String ended = user.token() == null ? ExternalLogins.REVOKED : ApiTokens.ENDED;
-        return decide(attempt, rule, new Authenticator.Identity(user, hasEnded(user) ? ended : null), resource);
+        return decide(attempt, rule, new Authenticator.Identity(user, hasEnded(user) ? ended : null, true), resource);
     }
 
     /** Returns whether a caller was admitted with an API token that has since expired or been revoked, or a revoked JWT. */
@@ -163,7 +159,8 @@ public final class AccessPolicy {
         }
         String why = Objects.requireNonNullElse(problem, standing(principal).unconfirmed() ? UNCONFIRMED : NOT_ALLOWED);
         if (login == AccessConfig.Login.REPORT) {
-            if (!identity.equals(UNCHECKED)) {
+            // No login or permission would mend a check that could not be made.
+            if (identity.checked()) {
                 report.add(principal, attempt.credentials().address(), rule, resource, why);
             }
             return new Decision(principal, null);
@@ -231,9 +228,10 @@ public final class AccessPolicy {
         } catch (RegistryException e) {
             if (login != AccessConfig.Login.REQUIRED) {
                 // These modes also admit a call whose credentials cannot be checked right now.
+                String cause = String.valueOf(e.getMessage());
                 return e.code() == ErrorCode.OVER_LIMIT
-                        ? Authenticator.Identity.unknown(String.valueOf(e.getMessage()))
-                        : UNCHECKED;
+                        ? Authenticator.Identity.unknown(cause)
+                        : Authenticator.Identity.unchecked(cause);
             }
             denyIfLimited(attempt, e.code());
             throw e;

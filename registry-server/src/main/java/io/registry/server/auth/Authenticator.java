@@ -24,15 +24,20 @@ public interface Authenticator {
      *
      * @param principal {@link Principal#ANONYMOUS} on failure
      * @param problem the error message for the caller; null on success
+     * @param checked false if the server is starting or busy, or a login source is down
      */
-    record Identity(Principal principal, @Nullable String problem) {
+    record Identity(Principal principal, @Nullable String problem, boolean checked) {
 
         public static Identity of(Principal principal) {
-            return new Identity(principal, null);
+            return new Identity(principal, null, true);
         }
 
         public static Identity unknown(String problem) {
-            return new Identity(Principal.ANONYMOUS, problem);
+            return new Identity(Principal.ANONYMOUS, problem, true);
+        }
+
+        static Identity unchecked(String problem) {
+            return new Identity(Principal.ANONYMOUS, problem, false);
         }
     }
 }

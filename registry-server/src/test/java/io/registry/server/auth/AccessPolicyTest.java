@@ -6,6 +6,8 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.persistent.PersistentStore;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,12 +34,26 @@ class AccessPolicyTest {
     @ParameterizedTest
     @CsvSource({"NOT_READY, 0", "OVERLOADED, 0", "OVER_LIMIT, 1"})
     void theReportListsOnlyWhatALoginWouldMend(ErrorCode failure, int lines) {
+        Authenticator failing = credentials -> {
+            throw new RegistryException(failure, "not checked");
+        };
+
+        assertThat(reportedCauses(failing)).isEqualTo(Collections.nCopies(lines, "not checked"));
+    }
+
+    @Test
+    void theReportListsARefusedLoginWhateverItsText() {
+        String cause = "the credentials cannot be checked now";
+
+        assertThat(reportedCauses(credentials -> Authenticator.Identity.unknown(cause)))
+                .containsExactly(cause);
+    }
+
+    private static List<String> reportedCauses(Authenticator authenticator) {
         DenialReport report = new DenialReport(() -> 0);
         AccessPolicy policy = new AccessPolicy(
                 new PersistentStore(),
-                credentials -> {
-                    throw new RegistryException(failure, "not checked");
-                },
+                authenticator,
                 new AccessConfig(AccessConfig.Login.REPORT, AccessConfig.Login.REPORT, AccessConfig.Login.OPEN),
                 report,
                 () -> 0,
@@ -47,6 +63,6 @@ class AccessPolicyTest {
         assertThat(policy.decide(attempt, Rule.DISCOVER, Resource.EVERYTHING).allowed())
                 .isTrue();
 
-        assertThat(report.lines()).hasSize(lines);
+        return report.lines().stream().map(DenialReport.Line::why).toList();
     }
 }
