@@ -11,6 +11,7 @@ import io.registry.server.core.member.Reason;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -78,7 +79,7 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
         }
     }
 
-    /** Returns how many instances are unhealthy. From any thread. */
+    /** Returns how many registrations are unhealthy; an instance may have several. From any thread. */
     public int size() {
         return size;
     }
@@ -93,15 +94,21 @@ public final class HealthWatch implements Consumer<RegistryEvent>, ProblemSource
         });
     }
 
+    /** Of several records with one address, only the one that is listed counts. */
     private static void collect(ServiceView view, Map<Id, Long> since, Consumer<Problem> found) {
-        String addresses = since.keySet().stream()
+        List<Instance> listed =
+                view.instances().stream().filter(each -> !each.healthy()).toList();
+        if (listed.isEmpty()) {
+            return;
+        }
+        String addresses = listed.stream()
                 .limit(NAMED_MAX)
-                .map(id -> id.ip() + ":" + id.port())
+                .map(each -> each.ip() + ":" + each.port())
                 .collect(Collectors.joining(", "));
         Reason reason = view.ephemeral() ? Reason.HEARTBEATS_MISSED : Reason.CHECKS_FAIL;
-        Severity severity = since.size() >= view.size() ? Severity.WARNING : Severity.NOTICE;
+        Severity severity = listed.size() >= view.size() ? Severity.WARNING : Severity.NOTICE;
         Map<String, ?> values =
-                Map.of("service", view.key(), "count", since.size(), "total", view.size(), "addresses", addresses);
+                Map.of("service", view.key(), "count", listed.size(), "total", view.size(), "addresses", addresses);
         found.accept(reason.problem(severity, view.key().toString(), values)
                 .since(since.values().iterator().next()));
     }
