@@ -154,6 +154,9 @@ final class AuditEntries {
         if (removal == null) {
             return AuditEntry.RECORD_ONLY;
         }
+        if (removed.retained()) {
+            return AuditEntry.RETAINED;
+        }
         return removal.equals(removed.source().cause()) ? "" : AuditEntry.SUCCESSOR + removal;
     }
 
