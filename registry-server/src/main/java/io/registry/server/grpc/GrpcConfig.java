@@ -56,8 +56,8 @@ public record GrpcConfig(
      */
     public record Limits(int total, int perAddress, int perApplication, int pending, Duration setupTimeout) {
 
-        /** Many clients may share an address, behind a NAT or on one host, so only the total is tight. */
-        public static final Limits DEFAULTS = new Limits(50_000, 20_000, 50_000, 4_096, Duration.ofSeconds(15));
+        /** The settings' defaults, which a small heap lowers. All clients may share an address, as behind a NAT. */
+        public static final Limits DEFAULTS = new Limits(10_000, 10_000, 10_000, 4_096, Duration.ofSeconds(15));
     }
 
     /**

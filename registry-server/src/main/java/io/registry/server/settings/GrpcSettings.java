@@ -17,8 +17,8 @@ final class GrpcSettings {
     private GrpcSettings() {}
 
     static GrpcConfig read(Settings settings, InetAddress address, RegistryProperties.Grpc grpc, HeapShares heap) {
-        Duration setupTimeout =
-                settings.duration("registry.connection.setup-timeout", Duration.ofSeconds(15), SECOND, MINUTE);
+        Duration setupTimeout = settings.duration(
+                "registry.connection.setup-timeout", GrpcConfig.Limits.DEFAULTS.setupTimeout(), SECOND, MINUTE);
         GrpcConfig.Idle idle = idle(settings);
         GrpcConfig.Limits limits = limits(settings, heap, setupTimeout);
         GrpcConfig.Transport transport = transport(settings, grpc.workers());
@@ -40,11 +40,14 @@ final class GrpcSettings {
     }
 
     private static GrpcConfig.Limits limits(Settings settings, HeapShares heap, Duration setupTimeout) {
+        GrpcConfig.Limits defaults = GrpcConfig.Limits.DEFAULTS;
         return new GrpcConfig.Limits(
-                heap.grpcConnections(settings.integer("registry.limits.connections", 10_000, 1, 1_000_000)),
-                settings.integer("registry.limits.connections-per-address", 10_000, 1, 1_000_000),
-                settings.integer("registry.limits.connections-per-application", 10_000, 1, 1_000_000),
-                heap.grpcPending(settings.integer("registry.limits.connections-pending", 4_096, 1, 1_000_000)),
+                heap.grpcConnections(settings.integer("registry.limits.connections", defaults.total(), 1, 1_000_000)),
+                settings.integer("registry.limits.connections-per-address", defaults.perAddress(), 1, 1_000_000),
+                settings.integer(
+                        "registry.limits.connections-per-application", defaults.perApplication(), 1, 1_000_000),
+                heap.grpcPending(
+                        settings.integer("registry.limits.connections-pending", defaults.pending(), 1, 1_000_000)),
                 setupTimeout);
     }
 
