@@ -94,7 +94,9 @@ class MirrorFaultIT {
     @BeforeEach
     void start() {
         nacos = Nacos.open(StandIn.Version.V2, 3, StandIn.GATHER);
-        // Rebalancing can move a provider minutes after a fault, and the pushes for that would be blamed on the mirror.
+        // Rebalancing can move a provider minutes after a fault, and the pushes for that would be blamed on the mirror
+        // in the time at rest. Only a restart changes the setting, so it is off during the faults too: this class does
+        // not show how the mirror copes with providers that are rebalanced.
         cluster = TestCluster.fork(3, nacos.mirrorOptions(3, "--registry.rebalance.enabled=false"));
     }
 
@@ -133,8 +135,9 @@ class MirrorFaultIT {
         assertThat(findings).as("seed %d", SEED).isEmpty();
     }
 
+    /** The processor time depends on the machine, so it is only printed. */
     @Test
-    void tenThousandQuietExportsCostLittle() throws InterruptedException {
+    void tenThousandQuietExportsCauseNoWriteInNacos() throws InterruptedException {
         String prefix = UUID.randomUUID().toString();
         List<String> services =
                 IntStream.range(0, 1000).mapToObj(i -> prefix + "-" + i).toList();
@@ -147,7 +150,10 @@ class MirrorFaultIT {
                 services.forEach(
                         service -> Await.until(service + " is exported", AGREE_MAX, () -> there.count(service) == 10));
             });
+            services.forEach(there::subscribe);
             Thread.sleep(SETTLE.toMillis());
+            there.forget();
+            long writes = stagedWrites();
 
             List<Duration> before =
                     cluster.nodes().stream().map(MirrorFaultIT::cpu).toList();
@@ -157,6 +163,8 @@ class MirrorFaultIT {
                         "member %d, 10,000 quiet exports: %.3f cores%n",
                         i, (double) cpu(cluster.node(i)).minus(before.get(i)).toMillis() / QUIET.toMillis());
             }
+            assertThat(there.pushedServices()).as("pushed there at rest").isEmpty();
+            assertThat(stagedWrites()).as("writes there").isEqualTo(writes);
         }
     }
 
@@ -265,16 +273,21 @@ class MirrorFaultIT {
             Thread.sleep(SETTLE.plus(LINGER).toMillis());
             here.forget();
             there.forget();
-            long writes = nacos.isReal() ? 0 : nacos.staged().writes();
+            long writes = stagedWrites();
 
             Thread.sleep(QUIET.toMillis());
 
             report("pushed here at rest", here.pushedServices());
             report("pushed there at rest", there.pushedServices());
-            if (!nacos.isReal() && nacos.staged().writes() != writes) {
-                findings.add("written there at rest: " + (nacos.staged().writes() - writes));
+            if (stagedWrites() != writes) {
+                findings.add("written there at rest: " + (stagedWrites() - writes));
             }
         }
+    }
+
+    /** A real Nacos does not count them. */
+    private long stagedWrites() {
+        return nacos.isReal() ? 0 : nacos.staged().writes();
     }
 
     /**

@@ -29,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
  * Three members are restarted one after another, and no write may fail or have an unknown outcome. Eight writers call the
  * members that pass their readiness probe, eight call the HAProxy of {@code docs/proxies.md}, and eight share a Java client.
  * The test prints the longest time around a stop in which each group had no write acknowledged.
+ *
+ * <p>The writers make up to 240 writes a second around a stop, and a tenth of that while a member starts; a failure counts
+ * at either rate. All members share one machine here, so a starting JVM takes the processor from the two that serve. The
+ * promise excludes members that are starved of CPU.
  */
 @Tag("restarts")
 class PlannedStopIT {

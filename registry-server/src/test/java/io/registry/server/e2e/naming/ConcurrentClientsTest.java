@@ -41,12 +41,13 @@ class ConcurrentClientsTest {
     private static final Duration SETTLED = Duration.ofSeconds(20);
     private static final Duration QUIET = Duration.ofMillis(500);
 
-    /** Holds no losses back: clients here cut their connections, and know those instances to be gone. */
     private static TestServer server = TestServer.elsewhere(0);
 
     @BeforeAll
     static void start() {
-        server = TestServer.start("--registry.loss-guard.enabled=false");
+        // Cut connections can start mass-loss protection. Its default of a minute would outlast the instances of the
+        // HTTP clients, which send no heartbeats while the lists settle.
+        server = TestServer.start("--registry.loss-guard.hold=3s");
     }
 
     @AfterAll
