@@ -17,7 +17,7 @@ class GuaranteesTest {
 
     private static final String PAGE = Page.read("docs/guarantees.md").text();
 
-    /** A link to a source file, whose text is the class and the method. */
+    /** A link to a source file, whose text is the class, any nested class, and the method. {@code .ci/run} reads these. */
     private static final Pattern TEST_LINK = Pattern.compile("\\[([^]]+)]\\(([^)]+\\.java)\\)");
 
     static List<Arguments> namedTests() {
@@ -49,7 +49,10 @@ class GuaranteesTest {
                 .map(method -> file.getFileName().toString().replace(".java", ".") + method.group(1))
                 .toList();
 
-        assertThat(tests).contains(name);
+        String[] parts = name.split("\\.", -1);
+        assertThat(tests).contains(parts[0] + "." + parts[parts.length - 1]);
+        assertThat(List.of(parts).subList(1, parts.length - 1))
+                .allSatisfy(nested -> assertThat(source).containsPattern("@Nested\\s+class " + nested + " "));
         assertThat(source).doesNotContain("@Disabled");
     }
 }

@@ -2,6 +2,7 @@ package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.PersistentStore;
@@ -11,6 +12,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
+import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -40,6 +42,10 @@ class AnyMemberWritesTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private static final String USERS = "/v3/auth/user/list?pageNo=1&pageSize=1";
+    private static final int NO_SUCH_ENTRY = 300;
+
+    /** A creation, a change and a deletion. */
+    private static final List<String> LIFE_OF_AN_ENTRY = List.of("first", "second", "");
 
     private static TestCluster cluster;
     private static List<Http> members;
@@ -148,20 +154,87 @@ class AnyMemberWritesTest {
     void aListenerIsNotifiedOfTheChangesThroughEveryMember() {
         try (ConfigClient listener = ConfigClient.on(cluster.node(0), "G")) {
             listener.listen("", "heard");
-            for (int round = 0; round < 2 * members.size(); round++) {
-                String marker = "marker-" + round;
-                listener.listen("", marker);
+            for (int member = 0; member < members.size(); member++) {
+                for (String text : LIFE_OF_AN_ENTRY) {
+                    String marker = Unique.name("marker");
+                    listener.listen("", marker);
 
-                publish(round, "heard", "text " + round);
-                publish(round, marker, "marker");
+                    change(member, "heard", text);
+                    publish(member, marker, "marker");
 
-                List<String> notified = new ArrayList<>();
-                while (!notified.contains(marker)) {
-                    notified.add(listener.awaitChange().text("dataId"));
+                    List<String> notified = new ArrayList<>();
+                    while (!notified.contains(marker)) {
+                        notified.add(listener.awaitChange().text("dataId"));
+                    }
+                    assertThat(notified)
+                            .as("notifications of the change to '%s' through member %d", text, member)
+                            .contains("heard");
+                    if (text.isEmpty()) {
+                        assertThat(listener.query("heard").errorCode()).isEqualTo(NO_SUCH_ENTRY);
+                    } else {
+                        assertThat(listener.query("heard").text("content")).isEqualTo(text);
+                    }
                 }
-                assertThat(notified).as("notifications of round %d", round).contains("heard");
-                assertThat(listener.query("heard").text("content")).isEqualTo("text " + round);
             }
+        }
+    }
+
+    @Test
+    void aLongPollIsAnsweredForTheChangesThroughEveryMember() {
+        Http own = members.get(0);
+        String md5 = "";
+        for (int member = 0; member < members.size(); member++) {
+            for (String text : LIFE_OF_AN_ENTRY) {
+                CompletableFuture<Response> poll = own.header("Long-Pulling-Timeout", "30000")
+                        .form("Listening-Configs", "polled\2G\2" + md5 + "\1")
+                        .start("POST", "/v1/cs/configs/listener");
+                Await.until(
+                        "the poll is held",
+                        SOON,
+                        () -> own.get("/v1/cs/listener?ip=127.0.0.1").ok().contains("polled+G"));
+
+                change(member, "polled", text);
+
+                assertThat(poll.join().ok())
+                        .as("the answer to the change to '%s' through member %d", text, member)
+                        .isEqualTo("polled%02G%01\n");
+                Response read = own.get("/v1/cs/configs?group=G&dataId=polled");
+                if (text.isEmpty()) {
+                    read.expect(404);
+                } else {
+                    assertThat(read.ok()).isEqualTo(text);
+                }
+                md5 = text.isEmpty() ? "" : ConfigOperator.md5(text);
+            }
+        }
+    }
+
+    /** The wait for a push is shorter than any grace period. */
+    @Test
+    void anInstanceLeavesEveryMemberWithItsConnection() {
+        for (TestServer member : cluster.nodes()) {
+            String service = Unique.name("closed");
+            try (NamingClient consumer = NamingClient.on(member.port());
+                    NamingClient stays = NamingClient.on(cluster.node(0).port())) {
+                try (NamingClient leaves = NamingClient.on(cluster.node(0).port())) {
+                    leaves.register(service, "127.0.9.1", 80);
+                    stays.register(service, "127.0.9.2", 80);
+                    consumer.subscribe(service);
+                    consumer.awaitNotify(service, "127.0.9.1:80", "127.0.9.2:80");
+                }
+
+                consumer.awaitNotify(service, "127.0.9.2:80");
+                assertThat(consumer.query(service).addresses()).containsExactly("127.0.9.2:80");
+            }
+        }
+    }
+
+    /** An empty text deletes the entry. */
+    private static void change(int round, String dataId, String text) {
+        if (text.isEmpty()) {
+            at(round).delete("/v1/cs/configs", "group", "G", "dataId", dataId).ok();
+        } else {
+            publish(round, dataId, text);
         }
     }
 

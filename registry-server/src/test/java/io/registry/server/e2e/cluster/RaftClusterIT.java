@@ -80,6 +80,8 @@ class RaftClusterIT {
                 "the member doubts its state",
                 SOON,
                 () -> left.http().get(entry + "-absent").statusCode() == 500);
+        assertThat(left.http().post(entry + "&content=refused").body()).contains("no leader");
+        assertThat(left.http().delete(entry).body()).contains("no leader");
         assertThat(left.http().get(entry).ok()).isEqualTo("kept");
         assertThat(shown(left, "majority")).isEqualTo(1);
         WireAssert.ephemeralTrafficGoesOn(left);
