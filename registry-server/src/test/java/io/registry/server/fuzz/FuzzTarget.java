@@ -247,7 +247,7 @@ enum FuzzTarget {
 
     private static List<Parser> dumps() throws IOException {
         List<byte[]> seeds = List.of(Seeds.resource("config/dump.sql"), """
-                SET sql_mode='ANSI_QUOTES'; TRUNCATE a."config_info"; BEGIN;
+                SET sql_mode=''; TRUNCATE a.`config_info`; BEGIN;
                 REPLACE config_info (id, data_id, content) VALUE (1, X'61', _utf8mb4'b'), (2, 0x62, DEFAULT);
                 UPDATE config_info SET content = REPLACE(content, 'b', 'bb'), md5 = '' WHERE id = 1 AND data_id = 'a';
                 DELIMITER $$

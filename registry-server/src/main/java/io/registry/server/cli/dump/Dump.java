@@ -4,7 +4,6 @@ import io.registry.server.cli.shell.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -48,10 +47,8 @@ public final class Dump {
         }
         Charset charset = start.matches("(fffe|..00).*")
                 ? StandardCharsets.UTF_16LE
-                : start.matches("(feff|00).*") ? StandardCharsets.UTF_16BE : StandardCharsets.ISO_8859_1;
-        Tokens tokens = new Tokens(
-                new InputStreamReader(in, charset.newDecoder()), !charset.equals(StandardCharsets.ISO_8859_1));
-        return new Dump(new Statements(tokens).read());
+                : start.matches("(feff|00).*") ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        return new Dump(new Statements(new Tokens(in, charset)).read());
     }
 
     private static InputStream gunzip(InputStream in) throws CommandFailure {
@@ -73,19 +70,19 @@ public final class Dump {
     }
 
     private static String databaseOfNacos(Map<String, Map<String, Table>> databases) throws CommandFailure {
-        SortedMap<String, Table> found = new TreeMap<>();
-        databases.forEach((database, tables) ->
-                found.compute(database, (same, none) -> tables.get(NacosTable.CONFIG_INFO.toString())));
-        if (found.values().stream().anyMatch(table -> table.size() > 0)) {
-            found.values().removeIf(table -> table.size() == 0);
-        }
+        List<String> found = databases.entrySet().stream()
+                .filter(database -> database.getValue().values().stream().anyMatch(Dump::hasEntries))
+                .map(Map.Entry::getKey)
+                .toList();
         if (found.size() != 1) {
-            throw new CommandFailure((found.isEmpty()
-                            ? "no table config_info"
-                            : "a table config_info in each of the databases " + String.join(", ", found.keySet()))
-                    + " (expected: a MySQL dump of one Nacos)");
+            String where = found.isEmpty() ? "no database" : "each of the databases " + String.join(", ", found);
+            throw new CommandFailure(where + " has rows of config_info (expected: a MySQL dump of one Nacos)");
         }
-        return found.firstKey();
+        return found.get(0);
+    }
+
+    private static boolean hasEntries(Table table) {
+        return table.kind == NacosTable.CONFIG_INFO && table.size() > 0;
     }
 
     /** Returns the columns that are read, by name. {@code NULL} is the empty text. */

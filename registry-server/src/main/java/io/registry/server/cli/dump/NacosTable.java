@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The tables whose rows are read, as {@code mysql-schema.sql} of Nacos 1.x to 3.x defines them. */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 public enum NacosTable {
     CONFIG_INFO(
             "id data_id group_id content md5 gmt_create gmt_modified src_user src_ip app_name tenant_id c_desc c_use"
@@ -36,14 +37,18 @@ public enum NacosTable {
     ROLES("username role", "username role", ""),
     PERMISSIONS("role resource action", "role resource action", "");
 
-    private final String columns;
-    private final String key;
-    private final String values;
+    final List<String> columns;
+
+    /** The columns that tell one row from another. */
+    final List<String> key;
+
+    /** The columns that are read. */
+    final List<String> kept;
 
     NacosTable(String columns, String key, String values) {
-        this.columns = columns;
-        this.key = key;
-        this.values = values;
+        this.columns = List.of(columns.split(" "));
+        this.key = List.of(key.split(" "));
+        this.kept = List.of((key + " " + values).split(" "));
     }
 
     static @Nullable NacosTable named(String name) {
@@ -51,20 +56,6 @@ public enum NacosTable {
                 .filter(table -> table.toString().equals(name))
                 .findFirst()
                 .orElse(null);
-    }
-
-    List<String> columns() {
-        return List.of(columns.split(" "));
-    }
-
-    /** Returns the columns that tell one row from another. */
-    List<String> key() {
-        return List.of(key.split(" "));
-    }
-
-    /** Returns the columns that are read. */
-    List<String> kept() {
-        return List.of((key + " " + values).split(" "));
     }
 
     @Override

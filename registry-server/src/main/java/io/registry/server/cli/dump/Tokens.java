@@ -4,10 +4,13 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.codec.UntrustedText;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.Reader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.zip.ZipException;
 
@@ -18,9 +21,9 @@ import java.util.zip.ZipException;
 final class Tokens {
 
     /** No server takes a longer text, whatever its settings. */
-    static final int LENGTH_MAX = 10 << 20;
+    private static final int LENGTH_MAX = 10 << 20;
 
-    /** MySQL allows 64 characters, of up to four bytes. */
+    /** Enough for a name, and for a list of SQL modes. */
     private static final int NAME_MAX = 256;
 
     private static final int DELIMITER_MAX = 16;
@@ -36,7 +39,6 @@ final class Tokens {
     }
 
     private final Reader in;
-    private final boolean decoded;
     private final char[] buffer = new char[8192];
     private final StringBuilder text = new StringBuilder();
     private int position;
@@ -44,17 +46,19 @@ final class Tokens {
     private long nextLine = 1;
 
     private String delimiter = ";";
-    private boolean ansiQuotes;
     private boolean inVersionedComment;
 
     private Kind kind = Kind.DELIMITER;
     private String word = "";
     private long line = 1;
 
-    /** @param decoded false if each character stands for a byte, since other tables may hold binary values */
-    Tokens(Reader in, boolean decoded) {
-        this.in = in;
-        this.decoded = decoded;
+    Tokens(InputStream in, Charset charset) {
+        this.in = new InputStreamReader(in, decoder(charset));
+    }
+
+    /** Other tables may hold binary values, so a bad byte becomes half a surrogate pair, which no valid text has. */
+    static CharsetDecoder decoder(Charset charset) {
+        return charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith("\udc00");
     }
 
     Kind kind() {
@@ -71,47 +75,45 @@ final class Tokens {
         return word;
     }
 
-    boolean is(String expected) {
-        return word.equals(expected);
+    boolean is(String... words) {
+        return Arrays.asList(words).contains(word);
     }
 
-    /** Moves on if the token is this word or symbol. */
-    boolean take(String expected) throws IOException {
-        boolean found = is(expected);
+    /** Moves on if the token is one of these words or symbols. */
+    boolean take(String... words) throws IOException {
+        boolean found = is(words);
         if (found) {
             advance();
         }
         return found;
     }
 
+    /** Moves on while the token is one of these words. */
+    void takeAll(String... words) throws IOException {
+        while (is(words)) {
+            advance();
+        }
+    }
+
+    /** Returns false at the delimiter, and refuses the end of the file. */
+    boolean isInStatement() throws CommandFailure {
+        if (kind == Kind.END_OF_FILE) {
+            throw unexpected("';'");
+        }
+        return kind != Kind.DELIMITER;
+    }
+
     /** Returns the start of the token in lower case, without its quotes. */
     String name() {
-        String start = text.substring(0, Math.min(text.length(), NAME_MAX));
-        return (decoded ? start : new String(start.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
-                .toLowerCase(Locale.ROOT);
+        return text.substring(0, Math.min(text.length(), NAME_MAX)).toLowerCase(Locale.ROOT);
     }
 
     /** Returns the whole token, without its quotes and escapes. */
     String value() throws CommandFailure {
         if (text.length() > LENGTH_MAX) {
-            throw tooLong();
+            throw refusal("a value is too long", "at most " + LENGTH_MAX + " bytes");
         }
-        return decoded ? text.toString() : utf8(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    String utf8(byte[] bytes) throws CommandFailure {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw refusal(line, "a text in another encoding, such as GBK", "a file in UTF-8 or UTF-16");
-        }
-    }
-
-    void setAnsiQuotes(boolean on) {
-        ansiQuotes = on;
+        return text.toString();
     }
 
     /** Reads the argument of the client's command {@code DELIMITER}, which is the present token. */
@@ -124,7 +126,7 @@ final class Tokens {
             append(read());
         }
         if (text.isEmpty() || text.length() > DELIMITER_MAX) {
-            throw refusal(line, "an unusable DELIMITER", "1 to " + DELIMITER_MAX + " characters");
+            throw refusal("an unusable DELIMITER", "1 to " + DELIMITER_MAX + " characters");
         }
         delimiter = text.toString();
         kind = Kind.DELIMITER;
@@ -141,7 +143,7 @@ final class Tokens {
         } else if (skip(delimiter)) {
             kind = Kind.DELIMITER;
         } else if (first == '\'' || first == '"' || first == '`') {
-            kind = first == '`' || (first == '"' && ansiQuotes) ? Kind.QUOTED_NAME : Kind.STRING;
+            kind = first == '`' ? Kind.QUOTED_NAME : Kind.STRING;
             readQuoted(read());
         } else {
             kind = isOfWord(first) ? Kind.WORD : Kind.SYMBOL;
@@ -166,7 +168,7 @@ final class Tokens {
                 while (c >= 0 && c != '\n') {
                     c = read();
                     if (c == '\r' && peek(0) > ' ') {
-                        throw refusal(line, "a comment ends with CR alone", "LF or CR LF at the end of a line");
+                        throw refusal("a comment ends with CR alone", "LF or CR LF at the end of a line");
                     }
                 }
             } else if (inVersionedComment && skip("*/")) {
@@ -181,7 +183,7 @@ final class Tokens {
                 while (!skip("*/")) {
                     readWithin("a comment");
                 }
-            } else if (!skip(decoded ? "\ufeff" : "\u00ef\u00bb\u00bf")) {
+            } else if (!skip("\ufeff")) {
                 return;
             }
         }
@@ -189,7 +191,6 @@ final class Tokens {
 
     private void readQuoted(int quote) throws IOException {
         while (true) {
-            appendPlainRun(quote);
             int c = readWithin("a text");
             if (c == quote && peek(0) != quote) {
                 return;
@@ -208,17 +209,6 @@ final class Tokens {
         }
     }
 
-    /** Nearly all of a large dump passes through here. */
-    private void appendPlainRun(int quote) {
-        int start = position;
-        while (position < limit && buffer[position] > '\r' && buffer[position] != quote && buffer[position] != '\\') {
-            position++;
-        }
-        if (text.length() <= LENGTH_MAX) {
-            text.append(buffer, start, position - start);
-        }
-    }
-
     private void append(int c) {
         if (text.length() <= LENGTH_MAX) {
             text.append((char) c);
@@ -228,7 +218,7 @@ final class Tokens {
     private int readWithin(String what) throws IOException {
         int c = read();
         if (c < 0) {
-            throw refusal(line, "the file is cut off in " + what + " that begins here", "a whole dump");
+            throw refusal("the file is cut off in " + what + " that begins here", "a whole dump");
         }
         return c;
     }
@@ -262,41 +252,37 @@ final class Tokens {
     /** Returns -1 beyond the end of the file. */
     private int peek(int ahead) throws IOException {
         while (position + ahead >= limit) {
-            if (!fill()) {
-                return -1;
+            System.arraycopy(buffer, position, buffer, 0, limit - position);
+            limit -= position;
+            position = 0;
+            try {
+                int count = in.read(buffer, limit, buffer.length - limit);
+                if (count < 0) {
+                    return -1;
+                }
+                limit += count;
+            } catch (EOFException | ZipException e) {
+                throw refusal(nextLine, "the file is cut off or damaged after this line", "a whole dump");
             }
         }
         return buffer[position + ahead];
     }
 
-    private boolean fill() throws IOException {
-        System.arraycopy(buffer, position, buffer, 0, limit - position);
-        limit -= position;
-        position = 0;
-        try {
-            int count = in.read(buffer, limit, buffer.length - limit);
-            limit += Math.max(count, 0);
-            return count >= 0;
-        } catch (EOFException | ZipException | CharacterCodingException e) {
-            throw refusal(nextLine, "the file is cut off or damaged after this line", "a whole dump");
-        }
-    }
-
     /** Describes the present token, but never a text: it may hold a password. */
     CommandFailure unexpected(String expected) {
         if (word.contains("\u00a0")) {
-            return refusal(line, "a no-break space, as from a web page", "an ordinary space");
+            return refusal("a no-break space, as from a web page", "an ordinary space");
         }
         return switch (kind) {
-            case END_OF_FILE -> refusal(line, "the file is cut off in a statement", expected);
-            case DELIMITER -> refusal(line, "the end of the statement", expected);
-            case STRING -> refusal(line, "a text in quotes", expected);
-            case WORD, QUOTED_NAME, SYMBOL -> refusal(line, "'" + UntrustedText.sanitize(name(), 24) + "'", expected);
+            case END_OF_FILE -> refusal("the file is cut off in a statement", expected);
+            case DELIMITER -> refusal("the end of the statement", expected);
+            case STRING -> refusal("a text in quotes", expected);
+            case WORD, QUOTED_NAME, SYMBOL -> refusal("'" + UntrustedText.sanitize(name(), 24) + "'", expected);
         };
     }
 
-    CommandFailure tooLong() {
-        return refusal(line, "a value is too long", "at most " + LENGTH_MAX + " bytes");
+    CommandFailure refusal(String found, String expected) {
+        return refusal(line, found, expected);
     }
 
     static CommandFailure refusal(long line, String found, String expected) {

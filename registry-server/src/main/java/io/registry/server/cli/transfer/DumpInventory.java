@@ -11,6 +11,7 @@ import io.registry.server.core.persistent.ImportMark;
 import io.registry.server.remote.Catalog.Namespace;
 import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
@@ -115,13 +116,8 @@ final class DumpInventory implements Inventory {
     }
 
     @Override
-    public boolean isNacos() {
-        return true;
-    }
-
-    @Override
-    public boolean hasPublicAsDefault() {
-        return isNacos3;
+    public Product product() {
+        return isNacos3 ? Product.NACOS_3 : Product.NACOS_2;
     }
 
     @Override
@@ -130,16 +126,6 @@ final class DumpInventory implements Inventory {
                 .filter(row -> text(row, "kp").equals("1"))
                 .map(row -> new Namespace(key(row).namespace(), text(row, "tenant_name"), text(row, "tenant_desc")))
                 .toList();
-    }
-
-    @Override
-    public boolean isCreated(String namespace) {
-        return true;
-    }
-
-    @Override
-    public String description(Namespace namespace) {
-        return namespace.description();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.registry.server.remote.Catalog.Namespace;
 import io.registry.server.remote.ConfigClient.Listed;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,17 +20,10 @@ interface Inventory {
     /** Returns the name that its marks have. */
     String address();
 
-    boolean isNacos();
-
-    /** Returns whether {@code public} names the default namespace, which Nacos 1 and 2 spell as an empty one. */
-    boolean hasPublicAsDefault();
+    /** For a dump it is Nacos 3 if {@code public} names the default namespace there, and otherwise Nacos 2. */
+    Product product();
 
     List<Namespace> namespaces() throws RemoteException, InterruptedException;
-
-    /** Tells a created namespace from one that is only used. */
-    boolean isCreated(String namespace) throws RemoteException, InterruptedException;
-
-    String description(Namespace namespace) throws RemoteException, InterruptedException;
 
     /** Returns the namespaces in which Nacos has items of these parts, created or not. */
     Set<String> usedNamespaces(Set<Options.Part> parts) throws RemoteException, InterruptedException;
@@ -48,5 +42,7 @@ interface Inventory {
     List<Map<String, String>> grants(String what, List<String> fields) throws RemoteException, InterruptedException;
 
     /** Returns lines for the report. */
-    List<String> notes(Options options);
+    default List<String> notes(Options options) {
+        return List.of();
+    }
 }

@@ -2,9 +2,12 @@ package io.registry.server.cli.transfer;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.Catalog;
 import io.registry.server.remote.Catalog.Namespace;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +19,7 @@ import java.util.TreeSet;
 /** Copies the namespaces that were created, and finds those that are only used. */
 final class Namespaces {
 
-    static final String V1 = "v1/console/namespaces";
+    private static final String V1 = "v1/console/namespaces";
     private static final String V3 = "v3/admin/core/namespace";
 
     private final Inventory source;
@@ -51,7 +54,7 @@ final class Namespaces {
                 pass.attempt(item, () -> settle(pass, item, namespace, ours));
             }
             for (String id : ours.keySet()) {
-                if (!(theirs.containsKey(id) && source.isCreated(id)) && target.isCreated(id)) {
+                if (!(theirs.containsKey(id) && isCreated(source, id)) && isCreated(target, id)) {
                     pass.onlyAtTarget(new Item(Item.Kind.NAMESPACE, id));
                 }
             }
@@ -67,10 +70,10 @@ final class Namespaces {
 
     private void settle(Pass pass, Item item, Namespace namespace, Map<String, Namespace> ours)
             throws IOException, InterruptedException {
-        if (source.isCreated(namespace.id())) {
+        if (isCreated(source, namespace.id())) {
             Map<String, String> wanted = fields(source, namespace);
             Namespace present = ours.get(namespace.id());
-            boolean exists = present != null && target.isCreated(namespace.id());
+            boolean exists = present != null && isCreated(target, namespace.id());
             pass.settle(
                     item,
                     wanted,
@@ -81,7 +84,7 @@ final class Namespaces {
 
     /** Adds those that Nacos uses although they were never created. */
     void findUnlisted() throws RemoteException, InterruptedException {
-        if (options.namespaces().isEmpty() && source.isNacos()) {
+        if (options.namespaces().isEmpty() && source.product() != Product.REGISTRY) {
             ids.addAll(source.usedNamespaces(options.parts()));
         }
     }
@@ -108,7 +111,7 @@ final class Namespaces {
     }
 
     void create(String id) throws RemoteException, InterruptedException {
-        if (source.isCreated(id) && !(listed(target).containsKey(id) && target.isCreated(id))) {
+        if (isCreated(source, id) && !(listed(target).containsKey(id) && isCreated(target, id))) {
             Item item = new Item(Item.Kind.NAMESPACE, id);
             Values wanted = Values.of(fields(source, Objects.requireNonNull(pending.get(id))));
             if (marks.change(item, wanted, Values.ABSENT).isCopied(item, options, false)) {
@@ -130,9 +133,17 @@ final class Namespaces {
         return listed;
     }
 
+    private static boolean isCreated(Inventory side, String id) throws RemoteException, InterruptedException {
+        RemoteServer server = side.server();
+        return server == null || new Catalog(server).isCreated(id);
+    }
+
     private static Map<String, String> fields(Inventory side, Namespace namespace)
             throws RemoteException, InterruptedException {
-        String description = side.description(namespace);
+        Call details = Call.get(V1).with("show", "all").with("namespaceId", namespace.id());
+        String description = side.product() == Product.NACOS_1
+                ? Json.text(Objects.requireNonNull(side.server()).call(details), "namespaceDesc")
+                : namespace.description();
         return Map.of("namespaceName", namespace.name().strip(), "namespaceDesc", description.strip());
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copying null in a dry run
  */
-record Report(@Nullable Pass copying, Pass comparison, Options options, String releasesNotCompared) {
+record Report(@Nullable Pass copying, Pass comparison, Options options, boolean withNacos) {
 
     private static final class Counts {
         int all;
@@ -92,8 +92,11 @@ record Report(@Nullable Pass copying, Pass comparison, Options options, String r
         }
         if (!options.parts().contains(Options.Part.ENTRIES)) {
             left.add("entries");
-        } else if (!releasesNotCompared.isEmpty()) {
-            left.add(releasesNotCompared);
+        } else if (withNacos) {
+            left.add(
+                    options.imports()
+                            ? "tagged texts that Nacos's history does not name"
+                            : "gray releases that only Nacos has");
         }
         left.add(
                 options.parts().contains(Options.Part.SERVICES) ? "ephemeral instances and their weights" : "services");

@@ -25,31 +25,13 @@ record ServerInventory(RemoteServer server) implements Inventory {
     }
 
     @Override
-    public boolean isNacos() {
-        return server.product() != Product.REGISTRY;
-    }
-
-    @Override
-    public boolean hasPublicAsDefault() {
-        return server.speaksV3();
+    public Product product() {
+        return server.product();
     }
 
     @Override
     public List<Namespace> namespaces() throws RemoteException, InterruptedException {
         return new Catalog(server).namespaces();
-    }
-
-    @Override
-    public boolean isCreated(String namespace) throws RemoteException, InterruptedException {
-        return new Catalog(server).isCreated(namespace);
-    }
-
-    @Override
-    public String description(Namespace namespace) throws RemoteException, InterruptedException {
-        Call details = Call.get(Namespaces.V1).with("show", "all").with("namespaceId", namespace.id());
-        return server.product() == Product.NACOS_1
-                ? Json.text(server.call(details), "namespaceDesc")
-                : namespace.description();
     }
 
     @Override
@@ -76,7 +58,7 @@ record ServerInventory(RemoteServer server) implements Inventory {
 
     @Override
     public Map<String, String> hashes() throws RemoteException, InterruptedException {
-        boolean own = !isNacos();
+        boolean own = product() == Product.REGISTRY;
         Map<String, String> hashes = new TreeMap<>();
         server.list(
                         own ? Call.get("v3/auth/user/hash/list") : list("user"),
@@ -104,10 +86,5 @@ record ServerInventory(RemoteServer server) implements Inventory {
         return server.speaksV3()
                 ? Call.get("v3/auth/" + what + "/list")
                 : Call.get("v1/auth/" + what + "s").with("search", "accurate");
-    }
-
-    @Override
-    public List<String> notes(Options options) {
-        return List.of();
     }
 }

@@ -70,20 +70,9 @@ public final class Transfer implements AutoCloseable {
         marks.refill(false);
         marks.notes().forEach(comparison::note);
         source.notes(options).forEach(comparison::note);
-        return new Report(copying, comparison, options, releasesNotCompared()).print(out);
-    }
-
-    /** Returns the empty text if all are compared. */
-    private String releasesNotCompared() {
-        if (source.server() == null) {
-            return "gray releases";
-        }
-        if (!source.isNacos() && !entries.target().isNacos()) {
-            return "";
-        }
-        return options.imports()
-                ? "tagged texts that Nacos's history does not name"
-                : "gray releases that only Nacos has";
+        // A dump's notes name all its gray releases.
+        boolean withNacos = source.server() != null && source.product() != target.product();
+        return new Report(copying, comparison, options, withNacos).print(out);
     }
 
     /** Returns whether the target had entries in an earlier run, and now has none in any namespace. */

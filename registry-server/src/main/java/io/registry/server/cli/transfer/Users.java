@@ -13,6 +13,7 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
+import io.registry.server.remote.RemoteServer.Product;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -211,11 +212,11 @@ record Users(Inventory source, RemoteServer target, Pass pass) {
 
     /** An equal text may grant other things here. */
     private void noteOtherMeaning(Item item, String resource) {
-        if (!source.isNacos()) {
+        if (source.product() == Product.REGISTRY) {
             return;
         }
         String namespace = resource.split(":", 2)[0];
-        if (!source.hasPublicAsDefault()
+        if (source.product() != Product.NACOS_3
                 && Glob.fits(namespace, ServiceKey.DEFAULT_NAMESPACE)
                 && !Glob.fits(namespace, "")) {
             pass.note(item + " grants more here: it covers the default namespace, which Nacos spells as an empty one");

@@ -1,5 +1,6 @@
 package io.registry.server.cli.dump;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -104,12 +105,11 @@ class DumpTest {
             +(1, 'a', 0xE4B8AD), (2, 'b', x'61'), (3, 'c', _utf8mb4'b'), (4, 'd', N'c');  | 中,a,b,c
             +(1, 'a', '-- /* # ;') /* ' */, # '~(2, 'b', 7); -- '                         | -- /* # ;,7
             -----~use nacos~+(NULL, 'a', 'x'), (NULL, 'b', 'y'), (LAST_INSERT_ID(), 'c', 'z'); | x,y,z
-            SET sql_mode = ANSI; INSERT "config_info" ("content") VALUE ('x');            | x
-            +(1, 'a', 'x'); REPLACE config_info (id, data_id, content) VALUES (1, 'b', 'y'); | y
-            +(1, 'a', 'x'); INSERT IGNORE config_info (data_id, content) VALUES ('a', 'y'); | x
+            REPLACE config_info (content) VALUE ('x'); INSERT LOW_PRIORITY IGNORE config_info (content) VALUES ('x'); | x
             +(1, 'a', 'x'); DELETE FROM config_info; +(1, 'a', 'y');                      | y
             +(1, 'a', 'x'); DROP TABLE IF EXISTS a, config_info; +(1, 'a', 'y');          | y
             +(1, 'a', 'x'); DROP TABLES config_info; +(2, 'b', 'y');                      | y
+            USE a; +(1, 'a', 'x'); DROP DATABASE IF EXISTS a; USE b; +(2, 'b', 'y');      | y
             /*!50717 PREPARE s FROM @rocksdb_enable_bulk_load */; EXECUTE s; DEALLOCATE PREPARE s; +(1, 'a', 'x'); | x
             +(1, 'a', 'x'); ALTER TABLE config_info ADD PRIMARY KEY (id), MODIFY id int;  | x
             +(1, 'a', 'x'); UPDATE his_config_info SET a = 1; DELETE FROM b WHERE c;      | x
@@ -136,16 +136,22 @@ class DumpTest {
             +(1, 'a', 'x') ON DUPLICATE KEY UPDATE content = 'y';  | 'on' (expected: ',' or ';'
             +(1, 'a', 'x'),~(2, 'a', 'y');                         | line 2: a second row
             +(1, 'a', 'x'), (1, 'b', 'y');                         | a second row
+            +(1, 'a', 'x'); REPLACE config_info (id, data_id, content) VALUES (1, 'b', 'y'); | a second row
+            +(1, 'a', 'x'); INSERT IGNORE config_info (data_id, content) VALUES ('a', 'y'); | a second row
+            +(1, 'a', 'x');~CREATE TABLE IF NOT EXISTS config_info (id int); | line 2: config_info is created, but exists
+            +(1, 'a', 0xD6D0);                                     | a text in another encoding
             +(1, 'a');                                             | 2 values in a row of config_info (expected: 3)
             INSERT INTO config_info (tenant) VALUES ('dev');       | 'tenant' (expected: a column
             +(1, 'a', 'x'); INSERT INTO a VALUES (1)~+(2, 'b', 'y'); | line 2: a statement inside another
             DELIMITER $$~DROP PROCEDURE p; UPDATE config_info SET content = 'hush'$$ | line 2: a statement inside another
             DELIMITER $$~SET @a = 1; DELETE FROM config_info$$     | line 2: ';' (expected: the end of SET
             SET STATEMENT a = 1 FOR DELETE FROM config_info;       | 'for' (expected: the end of SET
-            SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES';          | the mode NO_BACKSLASH_ESCAPES
+            SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES';          | the mode ANSI or NO_BACKSLASH_ESCAPES
+            SET SQL_MODE='NO_AUTO_VALUE_ON_ZERO,ANSI';             | line 1: the mode ANSI
             PREPARE s FROM @patch;                                 | 'prepare' (expected: a statement
             EXECUTE IMMEDIATE 'hush';                              | 'execute' (expected: a statement
             ALTER IGNORE TABLE config_info DROP COLUMN type;       | ALTER of config_info
+            ALTER ONLINE TABLE config_info DROP COLUMN type;       | ALTER of config_info
             ALTER TABLE edited RENAME TO config_info;              | ALTER of config_info
             +(1, 'a', 'hush' 'hush');                              | a text in quotes (expected: a plain value
             +(1, 'a', 'x');~+(2, 'b', 'hush~hush                   | line 2: the file is cut off in a text
@@ -159,7 +165,7 @@ class DumpTest {
             INSERT INTO "CONFIG_INFO" VALUES (1);                  | the dialect of another database
             USE [nacos]                                            | the dialect of another database
             CREATE TABLE config_info (content CLOB);               | the dialect of another database
-            CREATE TABLE orders (id int);                          | no table config_info
+            CREATE TABLE orders (id int);                          | no database has rows of config_info
             USE a; +(1, 'a', 'x'); USE b; +(1, 'a', 'y');          | each of the databases a, b
             """)
     void whatIsNotUnderstoodIsRefusedWithItsCause(String script, String cause) {
@@ -167,6 +173,15 @@ class DumpTest {
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void theBinaryValuesOfOtherTablesHideNoQuote() throws IOException {
+        String cutOffCharacters = "('\303'), ('\344\270'), ('\360\237\230'), ('\344\\'')";
+        String sql = "INSERT INTO pictures VALUES " + cutOffCharacters + ";" + INSERT + "(1, 'a', 'x');";
+
+        assertThat(texts(sql.getBytes(ISO_8859_1))).containsExactly("x");
+        assertThat(read(sql.getBytes(ISO_8859_1)).unread()).isEqualTo(Map.of("pictures", 4L));
     }
 
     @Test

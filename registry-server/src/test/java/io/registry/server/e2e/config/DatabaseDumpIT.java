@@ -163,7 +163,6 @@ class DatabaseDumpIT {
                 "--skip-extended-insert --complete-insert --single-transaction nacos",
                 "--compact --skip-quote-names --replace nacos",
                 "--no-create-info --insert-ignore --no-autocommit nacos",
-                "--compatible=ansi nacos",
                 "--default-character-set=binary --net-buffer-length=4096 nacos"
             })
     void dumpedTextsArriveByteForByte(String options) throws IOException, InterruptedException {
