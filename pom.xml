@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.registry</groupId>
@@ -8,7 +9,8 @@
   <version>${revision}</version>
   <packaging>pom</packaging>
   <name>registry</name>
-  <description>A service registry that speaks the Nacos naming protocols</description>
+  <description>A service registry and configuration store that speaks the protocols of Nacos</description>
+  <url>${source.url}</url>
 
   <licenses>
     <license>
@@ -22,6 +24,13 @@
       <name>The maintainers of registry</name>
     </developer>
   </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false"
+       child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${source.url}.git</connection>
+    <developerConnection>scm:git:${source.url}.git</developerConnection>
+    <url>${source.url}</url>
+    <tag>v${revision}</tag>
+  </scm>
 
   <modules>
     <module>registry-api</module>
@@ -67,6 +76,8 @@
     <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
     <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
     <sources.phase>install</sources.phase>
+    <!-- The web address of the Git repository. A release passes it with -D; see the profile "source-url". -->
+    <source.url/>
 
     <spring-boot.version>4.1.3</spring-boot.version>
     <!-- Tomcat has patch releases more often than Spring Boot. Never let it fall behind the one that Boot names. -->
@@ -123,6 +134,7 @@
     <install-plugin.version>3.1.4</install-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <source-plugin.version>3.3.1</source-plugin.version>
+    <gpg-plugin.version>3.2.8</gpg-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
@@ -393,6 +405,10 @@
             </goals>
             <configuration>
               <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <pomElements>
+                <url>remove</url>
+                <scm>remove</scm>
+              </pomElements>
               <updatePomFile>true</updatePomFile>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
@@ -602,6 +618,89 @@
       <properties>
         <sources.phase>package</sources.phase>
       </properties>
+    </profile>
+    <profile>
+      <!-- Writes into each pom what Maven Central demands of it. -->
+      <id>source-url</id>
+      <activation>
+        <property>
+          <name>source.url</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>version-in-pom</id>
+                <configuration>
+                  <pomElements>
+                    <url>expand</url>
+                    <scm>expand</scm>
+                    <developers>expand</developers>
+                  </pomElements>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Signs what is deployed, with the key in MAVEN_GPG_KEY and the passphrase in MAVEN_GPG_PASSPHRASE. -->
+      <id>release</id>
+      <properties>
+        <!-- Before "verify", which signs. -->
+        <sources.phase>package</sources.phase>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>source-url</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>source.url</property>
+                      <regex>https://.+[^/]</regex>
+                      <message>source.url: missing (expected: the repository's web address, as -Dsource.url=https://...)</message>
+                      <regexMessage>source.url: "${source.url}" (expected: the repository's web address, with https:// and no final slash)</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>${gpg-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <!-- Bouncy Castle needs neither a key ring nor an agent. -->
+                  <signer>bc</signer>
+                  <useAgent>false</useAgent>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Every module but this parent. -->

@@ -11,7 +11,7 @@
 
   <artifactId>registry-api</artifactId>
   <name>registry-api</name>
-  <description>The words of the registry: model, names, errors</description>
+  <description>The interfaces, model and exceptions of the Java client for Registry, a service registry and configuration store</description>
 
   <build>
     <pluginManagement>

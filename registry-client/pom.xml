@@ -11,7 +11,7 @@
 
   <artifactId>registry-client</artifactId>
   <name>registry-client</name>
-  <description>The Java SDK</description>
+  <description>A Java client for service discovery and configuration, for Registry and Nacos</description>
 
   <properties>
     <!-- Most of these tests wait for a timer of the client. -->

@@ -11,7 +11,7 @@
 
   <artifactId>registry-example</artifactId>
   <name>registry-example</name>
-  <description>Small runnable programs</description>
+  <description>Example programs that use the Java client</description>
 
   <properties>
     <!-- Only what applications put on their class path is for a repository. -->

@@ -11,7 +11,7 @@
 
   <artifactId>registry-grpc-resolver</artifactId>
   <name>registry-grpc-resolver</name>
-  <description>gRPC channels to services by their names in the registry</description>
+  <description>A gRPC name resolver that finds services in Registry</description>
 
   <dependencies>
     <dependency>

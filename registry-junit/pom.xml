@@ -11,7 +11,7 @@
 
   <artifactId>registry-junit</artifactId>
   <name>registry-junit</name>
-  <description>A registry with a fault switch, for the tests of applications</description>
+  <description>A JUnit extension that starts a Registry server for an application's tests, and injects faults</description>
 
   <dependencies>
     <dependency>

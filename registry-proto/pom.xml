@@ -11,7 +11,7 @@
 
   <artifactId>registry-proto</artifactId>
   <name>registry-proto</name>
-  <description>Everything that crosses the wire: envelopes, payloads, HTTP paths and codes</description>
+  <description>The messages of the Nacos protocols and their encoding, which Registry's server and Java client share</description>
 
   <dependencies>
     <dependency>

@@ -11,7 +11,7 @@
 
   <artifactId>registry-server</artifactId>
   <name>registry-server</name>
-  <description>The server</description>
+  <description>The Registry server, with its console and command line</description>
 
   <properties>
     <!-- Only what applications put on their class path is for a repository. -->
@@ -333,6 +333,7 @@
                 <ant antfile="src/release/archive.xml" inheritRefs="true">
                   <property name="version" value="${project.version}"/>
                   <property name="timestamp" value="${project.build.outputTimestamp}"/>
+                  <property name="source" value="${source.url}"/>
                   <property name="module" value="${project.basedir}"/>
                   <property name="target" value="${project.build.directory}"/>
                 </ant>
@@ -414,10 +415,51 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Writes a CycloneDX bill of the Java libraries beside the release archive. -->
+      <!-- Writes a CycloneDX bill of the libraries beside the release archive. -->
       <id>sbom</id>
+      <!-- The console's libraries. The bill lists only dependencies of the module, not those of a plugin. -->
+      <dependencies>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>lit-html</artifactId>
+          <version>${lit-html.version}</version>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>uplot</artifactId>
+          <version>${uplot.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>ace-builds</artifactId>
+          <version>${ace.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>diff</artifactId>
+          <version>${jsdiff.version}</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-maven-plugin</artifactId>
+            <configuration>
+              <!-- The jar stays the same as without this profile. -->
+              <excludeGroupIds>org.webjars.npm</excludeGroupIds>
+            </configuration>
+          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -11,7 +11,7 @@
 
   <artifactId>registry-spring-boot-starter</artifactId>
   <name>registry-spring-boot-starter</name>
-  <description>Registration, discovery and configuration of Spring Boot applications</description>
+  <description>A Spring Boot starter for registration, discovery and configuration with Registry</description>
 
   <dependencies>
     <dependency>

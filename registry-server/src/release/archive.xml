@@ -1,6 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Finishes the jar, and makes the release archive and its checksum. The pom sets version, timestamp, module and target. -->
-<project default="archive">
+<!--
+  Finishes the jar, and makes the release archive and its checksum. The pom sets version, timestamp, module, target, and
+  source, which is the repository's web address or empty.
+-->
+<project default="archive" xmlns:unless="ant:unless">
   <target name="archive">
     <property name="name" value="registry-${version}"/>
     <property name="archive" value="${target}/${name}.tar.gz"/>
@@ -35,6 +38,13 @@
     <copy todir="${stage}">
       <fileset dir="${module}/.." includes="README*.md docs/**"/>
     </copy>
+    <java sourcefile="${module}/src/release/LinkToSource.java" fork="true" failonerror="true" unless:blank="${source}">
+      <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+      <arg file="${stage}"/>
+      <arg file="${module}/.."/>
+      <arg value="${source}"/>
+      <arg value="v${version}"/>
+    </java>
     <!-- A checkout on Windows may have other line ends. -->
     <fixcrlf srcdir="${stage}" excludes="*.jar *.txt **/*.png" eol="lf" encoding="UTF-8"/>
 

@@ -81,6 +81,36 @@ class ReleaseArchiveIT {
         }
     }
 
+    /** The build runs this script if it is given the repository's address. */
+    @Test
+    void linksThatLeaveTheArchiveCanBePointedAtTheTaggedSource(@TempDir Path copy) throws Exception {
+        run("tar", "-xzf", ARCHIVE.toString(), "-C", copy.toString(), "--strip-components=1", "--exclude=*.jar");
+
+        run(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                Path.of("src/release/LinkToSource.java").toAbsolutePath().toString(),
+                copy.toString(),
+                Path.of("..").toAbsolutePath().toString(),
+                "https://source.invalid/registry",
+                "v9");
+
+        assertThat(copy.resolve("docs/zh/install.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains("](https://source.invalid/registry/blob/v9/docker/compose.yaml)", "](../install.md)");
+        assertThat(copy.resolve("docs/kubernetes.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains("](https://source.invalid/registry/tree/v9/docker/chart)");
+        Pattern relativeLink = Pattern.compile("\\]\\(([^):#]+)[)#]");
+        try (Stream<Path> files = Files.walk(copy)) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                assertThat(relativeLink.matcher(Files.readString(page)).results())
+                        .allSatisfy(link ->
+                                assertThat(page.resolveSibling(link.group(1))).exists());
+            }
+        }
+    }
+
     @Test
     void theNoticesNameEveryLibraryAndQuoteTheirFiles() throws IOException {
         String notices = Files.readString(unpacked("THIRD-PARTY-NOTICES.txt"));
