@@ -12,15 +12,29 @@ defaults:
     shell: bash
 
 jobs:
-  ci:
+  gate:
     uses: ./.github/workflows/ci.yml
+    with:
+      suite: gate
 
+  guarantees:
+    uses: ./.github/workflows/ci.yml
+    with:
+      suite: guarantees
+      jdks: "[17]"
+
+  # docs/internals/contributing.md explains the variables and secrets. A step that lacks one of its own is skipped.
   release:
-    needs: ci
+    needs: [gate, guarantees]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 60
     permissions:
       contents: write
+    env:
+      SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}
+      OCI_NAMESPACE: ${{ vars.OCI_NAMESPACE }}
+      TO_OCI: ${{ vars.OCI_NAMESPACE != '' && secrets.OCI_USERNAME != '' && secrets.OCI_PASSWORD != '' }}
+      TO_CENTRAL: ${{ vars.CENTRAL_URL != '' && secrets.CENTRAL_USERNAME != '' && secrets.CENTRAL_PASSWORD != '' && secrets.SIGNING_KEY != '' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -37,23 +51,79 @@ jobs:
             exit 1
           fi
           echo "VERSION=$version" >>"$GITHUB_ENV"
-      - name: Build the archive and the SBOM
+      - name: Build the archive, the SBOM and the libraries
+        env:
+          MAVEN_GPG_KEY: ${{ secrets.SIGNING_KEY }}
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
         run: |
-          mvn -B -ntp -pl registry-server -am -Psbom -Dmaven.test.skip=true package
+          goal=(package)
+          if [ "$TO_CENTRAL" = true ]; then
+            goal=(deploy -Prelease "-DaltDeploymentRepository=staging::file://$PWD/target/staging")
+          fi
+          mvn -B -ntp -Psbom -Dmaven.test.skip=true "-Dsource.url=$SOURCE_URL" "${goal[@]}"
           mkdir -p target/dist
           cp "registry-server/target/registry-$VERSION".{tar.gz,tar.gz.sha256,cdx.json} target/dist
       - name: Build the image, and start a cluster of it
         run: |
           image=registry.invalid/registry-server
-          docker build -f docker/Dockerfile -t "$image" -t "$image:$VERSION" \
+          docker build -f docker/Dockerfile -t "$image" -t "$image:$VERSION" --label "org.opencontainers.image.source=$SOURCE_URL" \
             --label "org.opencontainers.image.version=$VERSION" --label "org.opencontainers.image.revision=$GITHUB_SHA" .
           docker save "$image:$VERSION" | gzip >"target/dist/registry-image-$VERSION.tar.gz"
           REGISTRY_CLUSTER_SECRET=not-a-real-secret docker compose -f docker/compose.yaml up --no-build --wait
       - name: Package the chart
-        run: helm package docker/chart --destination target/dist
+        run: |
+          cp -r docker/chart target/chart
+          if [ "$TO_OCI" = true ]; then
+            sed -i "s|^image: .*|image: $OCI_NAMESPACE/registry-server:$VERSION|" target/chart/values.yaml
+          fi
+          helm package target/chart --destination target/dist
       - name: Write the checksums
         run: cd target/dist && sha256sum registry-* >SHA256SUMS
-      - name: Draft the release
+      - name: Push the image
+        if: env.TO_OCI == 'true'
+        env:
+          OCI_USERNAME: ${{ secrets.OCI_USERNAME }}
+          OCI_PASSWORD: ${{ secrets.OCI_PASSWORD }}
+        run: |
+          docker login "${OCI_NAMESPACE%%/*}" --username "$OCI_USERNAME" --password-stdin <<<"$OCI_PASSWORD"
+          docker tag "registry.invalid/registry-server:$VERSION" "$OCI_NAMESPACE/registry-server:$VERSION"
+          docker push "$OCI_NAMESPACE/registry-server:$VERSION"
+      - name: Push the chart
+        if: env.TO_OCI == 'true'
+        env:
+          OCI_USERNAME: ${{ secrets.OCI_USERNAME }}
+          OCI_PASSWORD: ${{ secrets.OCI_PASSWORD }}
+        run: |
+          helm registry login "${OCI_NAMESPACE%%/*}" --username "$OCI_USERNAME" --password-stdin <<<"$OCI_PASSWORD"
+          helm push "target/dist/registry-$VERSION.tgz" "oci://$OCI_NAMESPACE"
+      # Central takes a version only once, so this follows the steps that can be repeated.
+      - name: Publish the libraries
+        if: env.TO_CENTRAL == 'true'
+        timeout-minutes: 30
+        env:
+          CENTRAL_URL: ${{ vars.CENTRAL_URL }}
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+        run: |
+          (cd target/staging && zip -qr ../bundle.zip . -x '*/maven-metadata.xml*')
+          token=$(printf %s "$CENTRAL_USERNAME:$CENTRAL_PASSWORD" | base64 -w0)
+          post() {
+            curl -sS --fail-with-body -X POST -H @- -o target/response "${CENTRAL_URL%/}/api/v1/publisher/$1" "${@:2}" \
+              <<<"Authorization: Bearer $token" || { cat target/response; return 1; }
+          }
+          post "upload?name=registry-$VERSION&publishingType=AUTOMATIC" -F bundle=@target/bundle.zip
+          id=$(cat target/response)
+          while true; do
+            post "status?id=$id" --retry 5
+            state=$(jq -r .deploymentState target/response)
+            echo "Deployment $id: $state"
+            case $state in
+              PUBLISHING | PUBLISHED) break ;;
+              PENDING | VALIDATING | VALIDATED) sleep 10 ;;
+              *) cat target/response; exit 1 ;;
+            esac
+          done
+      - name: Publish the release
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes target/dist/*
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/dist/*

@@ -1,6 +1,6 @@
 # All objects are named after the release.
 
-# With its tag. The default is a placeholder that cannot be pulled.
+# With its tag. A name with the domain .invalid is a placeholder that cannot be pulled.
 image: registry.invalid/registry-server
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
