@@ -483,6 +483,7 @@ public final class RaftLog implements PersistentLog {
         /** Schedules one reopening, even if both the opening thread and the failure callback detect the failure. */
         private void end(RaftMember over) {
             if (ended.compareAndSet(false, true)) {
+                // At once: if the leader repeated an entry whose sync has failed, Ratis would acknowledge it.
                 current = null;
                 reopenLater(over);
             }
