@@ -49,7 +49,7 @@ export function eventTable({entries, next}, brief = false) {
         title: t('time'),
         cell: ({event, members}) => html`<time title="${t('seenBy')} ${names(members)}">${time(event.atMillis)}</time>`,
       },
-      {title: t('event'), cell: ({event}) => kindBadge(event)},
+      {title: t('event'), cell: ({event}) => badge(TONES[event.kind] ?? 'plain', term('kind', event.kind))},
       {title: t('concerns'), cell: ({event, members}) => subject(event, members)},
       entries.some(({event}) => event.ip) && {title: t('address'), cell: ({event}) => addressLink(event)},
       {title: t('cause'), cell: ({event}) => [cause(event), brief ? nothing : details(event)]},
@@ -65,12 +65,6 @@ export function eventTable({entries, next}, brief = false) {
 
 /** @param {string[]} members */
 const names = members => members.map(memberName).join(', ');
-
-/** @param {HistoryEvent} event */
-function kindBadge({kind, detail}) {
-  if (kind === 'gone' && detail === 'retained') return badge('warn', term('state', 'held'));
-  return badge(TONES[kind] ?? 'plain', term('kind', kind));
-}
 
 /** Takes a detail apart. @param {HistoryEvent} event */
 function parse({kind, detail = ''}) {
@@ -124,7 +118,6 @@ function cause(event) {
 function details(event) {
   const {kind, detail = ''} = event;
   if (kind === 'refused') return html`<small title=${detail}>${callName(detail)}</small>`;
-  if (kind === 'gone') return nothing;
   if (detail.startsWith('still listed: ')) return html`<small>${t('stillListed')}</small>`;
   const hidden = kind.startsWith('drain') ? ['id'] : IN_COLUMNS;
   const {values} = parse(event);

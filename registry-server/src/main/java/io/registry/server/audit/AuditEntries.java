@@ -154,9 +154,6 @@ final class AuditEntries {
         if (removal == null) {
             return AuditEntry.RECORD_ONLY;
         }
-        if (removed.retained()) {
-            return AuditEntry.RETAINED;
-        }
         return removal.equals(removed.source().cause()) ? "" : AuditEntry.SUCCESSOR + removal;
     }
 

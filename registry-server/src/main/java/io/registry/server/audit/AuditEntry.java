@@ -40,9 +40,6 @@ public record AuditEntry(
     /** The detail of a record that came or went while its instance did not. */
     static final String RECORD_ONLY = "record only";
 
-    /** The detail of a record that went while mass-loss protection kept its instance listed. */
-    public static final String RETAINED = "retained";
-
     /** Begins the detail of a record that outlasted its successor, whose cause follows. */
     static final String SUCCESSOR = "successor: ";
 

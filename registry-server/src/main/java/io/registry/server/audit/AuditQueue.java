@@ -96,11 +96,7 @@ final class AuditQueue {
         }
         if (event instanceof RegistryEvent.InstanceRemoved removed) {
             return new RegistryEvent.InstanceRemoved(
-                    removed.service(),
-                    bare(removed.instance()),
-                    removed.source(),
-                    removed.removal(),
-                    removed.retained());
+                    removed.service(), bare(removed.instance()), removed.source(), removed.removal());
         }
         if (event instanceof RegistryEvent.InstanceChanged changed
                 && changed.before().metadata().equals(changed.now().metadata())) {

@@ -120,8 +120,7 @@ public final class InstanceJournal implements Consumer<RegistryEvent> {
                         added.source().cause());
             } else if (event instanceof RegistryEvent.InstanceRemoved removed) {
                 String cause = RecentChanges.removalCause(Objects.requireNonNull(removed.removal()));
-                String what = removed.retained() ? "retained" : "gone";
-                write(what, removed.service(), removed.instance(), removed.source(), cause);
+                write("gone", removed.service(), removed.instance(), removed.source(), cause);
             } else if (event instanceof RegistryEvent.InstanceChanged changed) {
                 String health = changed.now().healthy() ? "healthy again" : "unhealthy";
                 write(

@@ -228,10 +228,7 @@ final class MemberHistory {
             boolean named = filter.audit() || changesEntry(entry);
             String address = named ? entry.address() : "";
             String user = named ? entry.user() : "";
-            boolean hidden = gone
-                    ? !entry.detail().equals(AuditEntry.RETAINED)
-                    : !named && entry.kind() == AuditEntry.Kind.OPERATED;
-            String detail = hidden ? "" : entry.detail();
+            String detail = gone || (!named && entry.kind() == AuditEntry.Kind.OPERATED) ? "" : entry.detail();
             if ((filter.detail() == null || filter.detail().equals(detail))
                     && filter.search()
                             .match(

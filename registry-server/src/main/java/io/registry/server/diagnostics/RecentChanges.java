@@ -1,6 +1,5 @@
 package io.registry.server.diagnostics;
 
-import io.registry.api.model.Instance;
 import io.registry.api.model.InstanceKey;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
@@ -8,9 +7,7 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.Source;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -44,11 +41,6 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
 
     private record Call(long atMillis, RegistryEvent.Operated event) {}
 
-    private record Retained(ServiceKey service, InstanceKey instance) {}
-
-    /** These have not gone unless mass-loss protection lets them go, and do not come if they return. On the loop. */
-    private final Set<Retained> retained = new HashSet<>();
-
     private final LongSupplier wallMillis;
     private final AtomicReferenceArray<Call> calls = new AtomicReferenceArray<>(CALLS_MAX);
     private final AtomicLong called = new AtomicLong();
@@ -64,15 +56,7 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
     @Override
     public void accept(RegistryEvent event) {
         if (event instanceof RegistryEvent.InstanceAdded added && added.isNew()) {
-            if (!retained.remove(new Retained(added.service(), added.instance().key()))) {
-                step(wallMillis.getAsLong()).came().incrementAndGet();
-            }
-        } else if (event instanceof RegistryEvent.LossReleased released) {
-            for (Instance each : released.gone()) {
-                if (retained.remove(new Retained(released.service(), each.key()))) {
-                    step(wallMillis.getAsLong()).gone().incrementAndGet();
-                }
-            }
+            step(wallMillis.getAsLong()).came().incrementAndGet();
         } else if (event instanceof RegistryEvent.InstanceRemoved removed && removed.removal() != null) {
             record(removed, removed.removal());
         } else if (event instanceof RegistryEvent.Operated call && call.deregistration()) {
@@ -93,11 +77,7 @@ public final class RecentChanges implements Consumer<RegistryEvent> {
 
     private void record(RegistryEvent.InstanceRemoved removed, String cause) {
         long now = wallMillis.getAsLong();
-        if (removed.retained()) {
-            retained.add(new Retained(removed.service(), removed.instance().key()));
-        } else {
-            step(now).gone().incrementAndGet();
-        }
+        step(now).gone().incrementAndGet();
         Source source = removed.source();
         int slot = Math.floorMod(departed.get(), DEPARTURES_MAX);
         departures.set(

@@ -7,7 +7,6 @@ import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -90,42 +89,6 @@ class ShownInstancesTest {
         }
     }
 
-    @Test
-    void aRetainedInstanceCountsAsRemovedOnlyOnceItIsLetGo() {
-        try (TestServer server = TestServer.start()) {
-            AdminApi api = AdminApi.of(server);
-            for (int host = 1; host <= 12; host++) {
-                provide(api, "many", "127.8.1." + host);
-            }
-            for (int lost = 1; lost <= 12; lost++) {
-                int left = 12 - lost;
-                clients.remove(0).close();
-                Await.until("the loss is noticed", AdminApi.WAIT, () -> instances(api) == left);
-            }
-
-            // The protection begins with the seventh loss.
-            api.await(
-                    HISTORY + "gone",
-                    "detail",
-                    Collections.nCopies(6, "retained").toArray(String[]::new));
-            assertThat(events(api, "gone")).hasSize(12).containsOnly("many disconnected");
-            assertThat(total(api, "gone")).isEqualTo(6);
-            Await.until(
-                    "the last line",
-                    AdminApi.WAIT,
-                    () -> server.log()
-                            .contains("instance retained: service=public@@DEFAULT_GROUP@@many instance=127.8.1.12:"));
-            assertThat(server.log().lines().filter(line -> line.contains("instance gone: ")))
-                    .hasSize(6);
-
-            provide(api, "many", "127.8.1.12");
-            api.call("DELETE", "admin/ns/hold?serviceName=many");
-
-            Await.until("all others count as removed", AdminApi.WAIT, () -> total(api, "gone") == 11);
-            assertThat(total(api, "came")).isEqualTo(12);
-        }
-    }
-
     private void reconnectAndLeave(AdminApi api) {
         provide(api, "stays");
         Application deregisters = provide(api, "deregisters");
@@ -140,13 +103,9 @@ class ShownInstancesTest {
     }
 
     private Application provide(AdminApi api, String service) {
-        return provide(api, service, IP);
-    }
-
-    private Application provide(AdminApi api, String service, String ip) {
         Application client = Application.connect(api, "unknown", "127.0.0.1");
         clients.add(client);
-        return client.publish(service, ip);
+        return client.publish(service, IP);
     }
 
     private static void awaitOnlyRecord(AdminApi api) {

@@ -42,17 +42,15 @@ public sealed interface RegistryEvent {
      *
      * @param removal why the instance is gone, which may be the cause of its client's successor; null if another client
      *     still publishes the address, or the member loads the change at its start
-     * @param retained whether mass-loss protection keeps it listed, until it returns or a {@link LossReleased} names it
      */
     record InstanceRemoved(
             ServiceKey service,
             Instance instance,
             Source source,
-            @Nullable String removal,
-            boolean retained) implements RegistryEvent {
+            @Nullable String removal) implements RegistryEvent {
 
         public InstanceRemoved(ServiceKey service, Instance instance, Source source) {
-            this(service, instance, source, source.cause(), false);
+            this(service, instance, source, source.cause());
         }
     }
 

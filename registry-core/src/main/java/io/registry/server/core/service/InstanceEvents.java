@@ -43,7 +43,6 @@ final class InstanceEvents {
     /**
      * Publishes the events of a client's record, and updates the entry's addresses.
      *
-     * @param held what mass-loss protection retains of this client after the change
      * @return whether the change may take an instance out of traffic
      */
     boolean ofRecord(
@@ -51,8 +50,7 @@ final class InstanceEvents {
             DistroChange<ServiceKey, ClientData> change,
             Source source,
             List<InstanceBytes> old,
-            List<InstanceBytes> now,
-            List<InstanceBytes> held) {
+            List<InstanceBytes> now) {
         boolean live = serving.getAsBoolean() && change.cause() != Cause.RESTORED;
         Predicate<Instance> arrive = instance -> {
             boolean first = entry.addresses.add(instance.key());
@@ -64,7 +62,7 @@ final class InstanceEvents {
             Cause cause = isReplica(source, instance) ? change.cause() : last;
             return live && cause != null ? cause.externalName() : null;
         };
-        return publish(entry, source, old, now, staying(old, held).keySet(), arrive, leave);
+        return publish(entry, source, old, now, arrive, leave);
     }
 
     /** Eureka lists each of the replicas that share an address. */
@@ -75,7 +73,7 @@ final class InstanceEvents {
     /** As {@link #ofRecord}, for a persistent instance, which has only one publisher. */
     boolean ofStored(ServiceEntry entry, Source source, List<InstanceBytes> old, List<InstanceBytes> now) {
         boolean live = !source.cause().equals(Cause.RESTORED.externalName());
-        return publish(entry, source, old, now, Set.of(), any -> live, any -> live ? source.cause() : null);
+        return publish(entry, source, old, now, any -> live, any -> live ? source.cause() : null);
     }
 
     /** Calls {@code leave} for every old instance and {@code arrive} for every new one, also for those that stay. */
@@ -84,7 +82,6 @@ final class InstanceEvents {
             Source source,
             List<InstanceBytes> old,
             List<InstanceBytes> now,
-            Set<InstanceKey> retained,
             Predicate<Instance> arrive,
             Function<Instance, @Nullable String> leave) {
         ServiceKey key = entry.key();
@@ -96,8 +93,7 @@ final class InstanceEvents {
             if (!stay.containsKey(instance.instance().key())) {
                 // An override or the protection threshold may have kept even an idle instance in traffic.
                 outOfTraffic = true;
-                boolean listed = retained.contains(instance.instance().key());
-                events.publish(new RegistryEvent.InstanceRemoved(key, instance.instance(), source, removal, listed));
+                events.publish(new RegistryEvent.InstanceRemoved(key, instance.instance(), source, removal));
             }
         }
         Set<InstanceKey> addedIdle = new HashSet<>();

@@ -303,20 +303,18 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         ServiceState state = warmed(key, entry.state(), change, old, now);
         ClientId client = change.client();
         TreePMap<ClientId, Published> publications = with(state.publications(), client, change.after(), now);
-        MassLossProtection.Verdict verdict = protection.concerns(key, change.cause())
-                ? protection.changed(key, state.publications(), client, now, change.cause())
-                : null;
-        Published held = verdict == null ? null : verdict.held().get(client);
-        List<InstanceBytes> retained = held == null ? List.of() : instances(held.publication());
         int addresses = entry.addresses.size();
-        boolean urgent =
-                instanceEvents.ofRecord(entry, change, source(change), instances(old), instances(now), retained);
+        boolean urgent = instanceEvents.ofRecord(entry, change, source(change), instances(old), instances(now));
         distinctInstances.addAndGet(entry.addresses.size() - addresses);
         boolean onPurpose = now == null ? onPurpose(change.cause()) : state.leftOnPurpose();
-        count(state.publications().get(client), now);
-        if (verdict == null) {
+        if (!protection.concerns(key, change.cause())) {
+            count(state.publications().get(client), now);
             publish(entry, state.withEphemeral(++revision, publications, state.held(), onPurpose), urgent);
-        } else if (verdict.visible()) {
+            return;
+        }
+        MassLossProtection.Verdict verdict = protection.changed(key, state.publications(), client, now, change.cause());
+        count(state.publications().get(client), now);
+        if (verdict.visible()) {
             ServiceState next = state.withEphemeral(++revision, publications, verdict.held(), onPurpose);
             publish(entry, next, urgent || verdict.released());
         } else if (state.routing().rule().nearby()) {
