@@ -163,7 +163,8 @@ class CertificateRenewalTest {
                     .copyTo(inUse);
             assertKept(member, "members would refuse it: it lacks clientAuth");
             next.issue("next").copyTo(inUse);
-            assertKept(member, "members would refuse it: PKIX path");
+            // Newer JDKs put the name of the alert before this.
+            assertKept(member, "PKIX path");
 
             Files.writeString(trust, Files.readString(authority.authority()) + Files.readString(next.authority()));
 
