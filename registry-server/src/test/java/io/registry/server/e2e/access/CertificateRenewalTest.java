@@ -163,8 +163,9 @@ class CertificateRenewalTest {
                     .copyTo(inUse);
             assertKept(member, "members would refuse it: it lacks clientAuth");
             next.issue("next").copyTo(inUse);
-            // Newer JDKs put the name of the alert before this.
             assertKept(member, "PKIX path");
+            // Newer JDKs name the alert first.
+            assertThat(member.log()).containsPattern("members would refuse it: (\\(bad_certificate\\) )?PKIX path");
 
             Files.writeString(trust, Files.readString(authority.authority()) + Files.readString(next.authority()));
 
