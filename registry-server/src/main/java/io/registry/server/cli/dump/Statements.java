@@ -27,6 +27,7 @@ final class Statements {
     private static final int OVERHEAD = 512;
 
     private static final String MYSQL = "a dump of MySQL or MariaDB";
+    private static final String STATEMENT = "a statement of " + MYSQL;
     private static final String PLAIN_ROWS = "rows as INSERT with plain values; load the file into MySQL and dump it";
 
     /** Words of PostgreSQL, Oracle, SQL Server and Derby, where a backslash is no escape. */
@@ -86,29 +87,37 @@ final class Statements {
         verb = tokens.word();
         line = tokens.line();
         hasBody = false;
-        CommandFailure unknown = tokens.unexpected("a statement of " + MYSQL);
-        tokens.advance();
-        switch (verb) {
-            case "insert", "replace" -> insert();
-            case "create" -> create();
-            case "drop" -> drop();
-            case "alter" -> alter();
-            case "set" -> set();
-            case "update" -> update();
-            case "delete", "truncate" -> delete();
-            case "load", "rename" -> refuseTablesOfNacos();
-            case "begin", "start" -> awaited.put("COMMIT", line);
-            case "commit" -> awaited.remove("COMMIT");
-            case "lock" -> awaited.put("UNLOCK TABLES", line);
-            case "unlock" -> awaited.remove("UNLOCK TABLES");
-            case "prepare", "execute" -> {
-                // The mysqldump of Percona Server tunes a storage engine in this way.
-                if (!tokens.take("s") || (tokens.take("from") && !tokens.word().matches("@.*(rocksdb|bulk_load).*"))) {
-                    throw unknown;
-                }
+        if (tokens.take("insert", "replace")) {
+            insert();
+        } else if (tokens.take("create")) {
+            create();
+        } else if (tokens.take("drop")) {
+            drop();
+        } else if (tokens.take("alter")) {
+            alter();
+        } else if (tokens.take("set")) {
+            set();
+        } else if (tokens.take("update")) {
+            update();
+        } else if (tokens.take("delete", "truncate")) {
+            delete();
+        } else if (tokens.take("load", "rename")) {
+            refuseTablesOfNacos();
+        } else if (tokens.take("begin", "start")) {
+            awaited.put("COMMIT", line);
+        } else if (tokens.take("commit")) {
+            awaited.remove("COMMIT");
+        } else if (tokens.take("lock")) {
+            awaited.put("UNLOCK TABLES", line);
+        } else if (tokens.take("unlock")) {
+            awaited.remove("UNLOCK TABLES");
+        } else if (tokens.take("prepare", "execute")) {
+            // The mysqldump of Percona Server tunes a storage engine in this way.
+            if (!tokens.take("s") || (tokens.take("from") && !tokens.word().matches("@.*(rocksdb|bulk_load).*"))) {
+                throw Tokens.refusal(line, "'" + verb + "'", STATEMENT);
             }
-            case "analyze", "change", "deallocate", "flush", "grant", "optimize", "select", "show" -> {}
-            default -> throw unknown;
+        } else if (!tokens.take("analyze", "change", "deallocate", "flush", "grant", "optimize", "select", "show")) {
+            throw tokens.unexpected(STATEMENT);
         }
         skipUntil(any -> false);
     }
