@@ -38,7 +38,8 @@
     <copy todir="${stage}">
       <fileset dir="${module}/.." includes="README*.md docs/**"/>
     </copy>
-    <java sourcefile="${module}/src/release/LinkToSource.java" fork="true" failonerror="true" unless:blank="${source}">
+    <java sourcefile="${module}/src/release/java/io/registry/release/LinkToSource.java" fork="true" failonerror="true" unless:blank="${source}">
+      <classpath refid="maven.runtime.classpath"/>
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
       <arg file="${stage}"/>
       <arg file="${module}/.."/>

@@ -88,7 +88,10 @@ class ReleaseArchiveIT {
 
         run(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                Path.of("src/release/LinkToSource.java").toAbsolutePath().toString(),
+                "--class-path=" + System.getProperty("java.class.path"),
+                Path.of("src/release/java/io/registry/release/LinkToSource.java")
+                        .toAbsolutePath()
+                        .toString(),
                 copy.toString(),
                 Path.of("..").toAbsolutePath().toString(),
                 "https://source.invalid/registry",
