@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class StalledDiskIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String LOG_FAILED = "the Raft log cannot be written";
     private static final String HANDED_OVER = "leadership transferred, because the disk of this member has stalled";
 
     @Test
@@ -54,6 +55,26 @@ class StalledDiskIT {
 
             assertThat(write(leader).statusCode()).isEqualTo(500);
             Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(followers.get(1)));
+            StallingDisk.resume(followers.get(0));
+            awaitWrite(leader);
+        }
+    }
+
+    /** The leader repeats the entry, which the follower by then has in its memory. */
+    @Test
+    void aFollowerWhoseSyncFailsDoesNotCountForTheMajority() {
+        try (TestCluster cluster = cluster()) {
+            TestServer leader = cluster.leader();
+            List<TestServer> followers = others(cluster, leader);
+            followers.get(1).kill();
+            awaitWrite(leader);
+
+            StallingDisk.fail(followers.get(0));
+
+            assertThat(write(leader).statusCode()).isEqualTo(500);
+            Await.until(
+                    "the log says why", PATIENCE, () -> followers.get(0).log().contains(LOG_FAILED));
+            assertThat(write(leader).statusCode()).isEqualTo(500);
             StallingDisk.resume(followers.get(0));
             awaitWrite(leader);
         }

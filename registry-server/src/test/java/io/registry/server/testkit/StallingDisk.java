@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
-/** Holds the syncs of a server's process, as a network volume can. Skips the test without {@code gcc}. */
+/** Holds or fails the syncs of a server's process, as a network volume can. Skips the test without {@code gcc}. */
 @NullMarked
 public final class StallingDisk {
 
@@ -29,7 +29,10 @@ public final class StallingDisk {
                 Program.assume("gcc").output("-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl");
         assertThat(library).as(output).exists();
         return server.withEnvironment(
-                "LD_PRELOAD=" + library, "SYNCS_HELD=" + held(server), "SYNC_WAITS=" + waits(server));
+                "LD_PRELOAD=" + library,
+                "SYNCS_HELD=" + held(server),
+                "SYNC_WAITS=" + waits(server),
+                "SYNCS_FAIL=" + failing(server));
     }
 
     /** Lets no further sync of the server begin. */
@@ -42,14 +45,24 @@ public final class StallingDisk {
         }
     }
 
+    /** Lets each further sync of the server fail with an I/O error. */
+    public static void fail(TestServer server) {
+        try {
+            Files.createFile(failing(server));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns whether a sync has been held since the disk stalled. */
     public static boolean holdsASync(TestServer server) {
         return Files.exists(waits(server));
     }
 
-    /** Lets the syncs go on; the disk need not have stalled. */
+    /** Lets the syncs go on; the disk need not have stalled or failed. */
     public static void resume(TestServer server) {
         try {
+            Files.deleteIfExists(failing(server));
             Files.deleteIfExists(held(server));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -58,6 +71,10 @@ public final class StallingDisk {
 
     private static Path held(TestServer server) {
         return beside(server, "syncs-held");
+    }
+
+    private static Path failing(TestServer server) {
+        return beside(server, "syncs-fail");
     }
 
     private static Path waits(TestServer server) {
