@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http.Response;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
@@ -337,13 +338,7 @@ class HttpCapacityTest {
     }
 
     private static double metric(TestServer node, String series) {
-        return send(node, "GET", METRICS)
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(series + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no metric " + series));
+        return new Metrics(send(node, "GET", METRICS).body()).value(series);
     }
 
     private static Response send(TestServer node, String method, String path) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,12 +110,7 @@ class ConfigClientsIT {
     }
 
     private double listenRequests() {
-        String series = "registry_grpc_requests_total{type=\"ConfigBatchListenRequest\"}";
-        return get("/actuator/prometheus")
-                .lines()
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-                .sum();
+        return Metrics.of(server).sum("registry_grpc_requests_total{type=\"ConfigBatchListenRequest\"}");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http.Response;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
@@ -219,10 +220,7 @@ class GrayClientsIT {
     private long requests(String type) {
         String series = "registry_grpc_requests_total{type=\"" + type + "\"}";
         return cluster.nodes().stream()
-                .flatMap(
-                        member -> member.http().get("/actuator/prometheus").ok().lines())
-                .filter(line -> line.startsWith(series))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(series.length())))
+                .mapToLong(member -> (long) Metrics.of(member).sum(series))
                 .sum();
     }
 

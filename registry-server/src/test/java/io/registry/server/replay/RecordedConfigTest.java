@@ -6,6 +6,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
@@ -117,12 +118,6 @@ class RecordedConfigTest {
     }
 
     private double acceptedAcks() {
-        String series = "registry_grpc_events_total{event=\"ack\"}";
-        return http.get("/actuator/prometheus")
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-                .sum();
+        return Metrics.of(http).sum("registry_grpc_events_total{event=\"ack\"}");
     }
 }

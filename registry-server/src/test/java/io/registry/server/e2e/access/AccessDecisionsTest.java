@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
@@ -280,14 +281,7 @@ class AccessDecisionsTest {
     }
 
     private static long refusedCount() {
-        String name = "registry_access_refused_total ";
-        return required.http()
-                .get("/actuator/prometheus")
-                .ok()
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
-                .sum();
+        return (long) Metrics.of(required).sum("registry_access_refused_total ");
     }
 
     private static JsonNode json(String text) {

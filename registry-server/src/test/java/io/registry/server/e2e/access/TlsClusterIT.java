@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -98,14 +99,9 @@ class TlsClusterIT {
             String connections = "registry_tls_" + port + "_connections_total{kind=";
             double encrypted = 0;
             for (TestServer member : members) {
-                List<String> figures =
-                        member.http().get("/actuator/prometheus").ok().lines().toList();
-                String begin = connections + "\"tls\"} ";
-                encrypted += figures.stream()
-                        .filter(line -> line.startsWith(begin))
-                        .mapToDouble(line -> Double.parseDouble(line.substring(begin.length())))
-                        .sum();
-                assertThat(figures).contains(connections + "\"plain\"} 0.0");
+                Metrics metrics = Metrics.of(member);
+                encrypted += metrics.sum(connections + "\"tls\"} ");
+                assertThat(metrics.value(connections + "\"plain\"}")).isZero();
             }
             assertThat(encrypted)
                     .as("encrypted connections to a " + port + " port")

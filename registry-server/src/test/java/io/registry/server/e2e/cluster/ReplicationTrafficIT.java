@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -82,7 +83,9 @@ class ReplicationTrafficIT {
     private static void awaitInstances(TestCluster cluster, int count) {
         for (TestServer node : cluster.nodes()) {
             Await.until(
-                    count + " instances on " + node.address(), SOON, () -> figure(node, "registry_instances") == count);
+                    count + " instances on " + node.address(),
+                    SOON,
+                    () -> Metrics.of(node).sum("registry_instances") == count);
         }
     }
 
@@ -119,17 +122,6 @@ class ReplicationTrafficIT {
     }
 
     private static double sent(TestCluster cluster) {
-        return figure(cluster.node(0), "registry_peer_bytes_total{direction=\"out\"");
-    }
-
-    /** Returns the sum of the figures whose name and labels begin so. */
-    private static double figure(TestServer node, String begin) {
-        return node.http()
-                .get("/actuator/prometheus")
-                .ok()
-                .lines()
-                .filter(line -> line.startsWith(begin))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .sum();
+        return Metrics.of(cluster.node(0)).sum("registry_peer_bytes_total{direction=\"out\"");
     }
 }

@@ -6,6 +6,7 @@ import io.registry.api.ConfigService;
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
 import io.registry.client.Transport;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
@@ -114,14 +115,6 @@ class StartedThreadsIT {
     }
 
     private static long started(TestServer member) {
-        String metric = "jvm_threads_started_threads_total";
-        return member.http()
-                .get("/actuator/prometheus")
-                .ok()
-                .lines()
-                .filter(line -> line.startsWith(metric))
-                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .findFirst()
-                .orElseThrow();
+        return (long) Metrics.of(member).value("jvm_threads_started_threads_total");
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.RawConnections;
@@ -302,11 +303,7 @@ class CapacityIT {
     }
 
     private static double timesReached(String resource, String metrics) {
-        String series = "registry_limit_reached_total{resource=\"" + resource + "\"} ";
-        return metrics.lines()
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
-                .sum();
+        return new Metrics(metrics).sum("registry_limit_reached_total{resource=\"" + resource + "\"} ");
     }
 
     private static Path hostsFile(int port) {

@@ -10,6 +10,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Envelope;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
@@ -162,13 +163,7 @@ class UnfinishedMessagesIT {
     }
 
     private static long kept() {
-        return http.get("/actuator/prometheus")
-                .ok()
-                .lines()
-                .filter(line -> line.startsWith("registry_grpc_unfinished_bytes "))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' ') + 1)))
-                .findFirst()
-                .orElseThrow();
+        return (long) Metrics.of(http).value("registry_grpc_unfinished_bytes");
     }
 
     /** A message of about a length; the type does not matter, for it is never looked at. */

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Message;
+import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
@@ -61,15 +62,7 @@ class UnreadResponsesIT {
     }
 
     private static double megabytes(TestServer server, String kind) {
-        String series = "registry_grpc_" + kind + "_bytes ";
-        return server.http()
-                .get("/actuator/prometheus")
-                .ok()
-                .lines()
-                .filter(line -> line.startsWith(series))
-                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())) / (1 << 20))
-                .findFirst()
-                .orElseThrow();
+        return Metrics.of(server).value("registry_grpc_" + kind + "_bytes") / (1 << 20);
     }
 
     @Test
