@@ -7,13 +7,17 @@ import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.Metrics;
+import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -142,6 +146,30 @@ class AccessDecisionsTest {
             admin.post("/v1/cs/configs", "dataId", "a", "group", "L", "content", "x")
                     .ok();
             assertThat(kept.awaitChange().text("dataId")).isEqualTo("a");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            SubscribeServiceRequest, naming, subscription
+            NamingFuzzyWatchRequest, naming, watch
+            ConfigFuzzyWatchRequest, config, watch
+            """)
+    void aSubscriberOrWatcherIsDisconnectedWhenItsPermissionGoes(String request, String kind, String use) {
+        String resource = "*:W:" + kind + "/*";
+        Map<String, String> login = Map.of("accessToken", user(required, request, resource, "r"));
+        String body = """
+                {"namespace": "public", "groupName": "W", "serviceName": "a", "subscribe": true,
+                 "groupKeyPattern": "public>>W>>*", "watchType": "WATCH", "initializing": true}""";
+        try (SdkConnection connection = SdkConnection.register(required.port())) {
+            assertThat(connection.request(request, body, login).resultCode()).isEqualTo(200);
+
+            required.http()
+                    .delete("/v3/auth/permission", "role", request, "resource", resource, "action", "r")
+                    .ok();
+
+            assertThat(connection.awaitEnd(SOON).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(denials(request)).containsExactly(use);
         }
     }
 
