@@ -96,6 +96,12 @@ jobs:
         run: |
           helm registry login "${OCI_NAMESPACE%%/*}" --username "$OCI_USERNAME" --password-stdin <<<"$OCI_PASSWORD"
           helm push "target/dist/registry-$VERSION.tgz" "oci://$OCI_NAMESPACE"
+      - name: Publish the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release view "$GITHUB_REF_NAME" >/dev/null ||
+            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/dist/*
       # Central takes a version only once, so this follows the steps that can be repeated.
       - name: Publish the libraries
         if: env.TO_CENTRAL == 'true'
@@ -123,7 +129,3 @@ jobs:
               *) cat target/response; exit 1 ;;
             esac
           done
-      - name: Publish the release
-        env:
-          GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/dist/*
