@@ -55,7 +55,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <test.jvm-options>${test.agent} ${test.permissions} -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m ${test.extensions}</test.jvm-options>
+    <!-- The Java client caches its lists in the home directory. -->
+    <test.jvm-options>${test.agent} ${test.permissions} -Duser.home=target/home -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xms384m -Xmn192m ${test.extensions}</test.jvm-options>
     <!-- In a JVM that lives for minutes the optimizing compiler costs more than it saves. Simulations turn it on. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <test.soak/>
