@@ -100,7 +100,8 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          gh release view "$GITHUB_REF_NAME" >/dev/null ||
+          # An interrupted upload leaves a draft, which does not count.
+          [ "$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft)" = false ] ||
             gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/dist/*
       # Central takes a version only once, so this follows the steps that can be repeated.
       - name: Publish the libraries
