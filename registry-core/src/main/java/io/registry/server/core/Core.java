@@ -90,7 +90,7 @@ public record Core(
             PushConfig push,
             NodeLimits limits) {
         ClientManager clients = new ClientManager();
-        ReferenceTime time = new ReferenceTime(local.clock());
+        ReferenceTime time = local.services().time();
         PushService pushes = new PushService(
                 local.loop(),
                 local.services(),

@@ -26,6 +26,16 @@ public final class ReferenceTime {
         return last.accumulateAndGet(hybrid, Math::max);
     }
 
+    /** Returns the time of an absent service. It may be created within this millisecond, and must then have a later one. */
+    long ofAbsent() {
+        return now() - 1;
+    }
+
+    /** Makes all further times later than the last one of a removed service, which leads if the clock was set back. */
+    void pass(long millis) {
+        last.accumulateAndGet(millis + 2, Math::max);
+    }
+
     /**
      * Stores the hybrid clock's lead over the wall clock, so the time keeps advancing between messages from a member
      * whose clock is ahead.

@@ -16,6 +16,12 @@ final class SentTimes {
 
     private final AtomicReference<@Nullable Sent> last = new AtomicReference<>();
 
+    /** Returns the latest time that a message has got, or 0. */
+    long latest() {
+        Sent sent = last.get();
+        return sent == null ? 0 : sent.lastMillis;
+    }
+
     /** Returns the time for a message with this revision; {@code nowMillis} comes from {@link ReferenceTime}. */
     long of(long revision, long nowMillis) {
         while (true) {

@@ -35,6 +35,10 @@ final class ServiceEntry {
         return state;
     }
 
+    long latestSentMillis() {
+        return times.latest();
+    }
+
     void publish(ServiceState next) {
         state = next;
         // Otherwise the old revision's bytes would stay in memory until the next read.

@@ -60,6 +60,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
 
     private final EventBus events;
     private final DistroClock clock;
+    private final ReferenceTime time;
     private final PersistentStore store;
     private final MassLossProtection protection;
     private final Origins origins;
@@ -96,6 +97,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             BooleanSupplier serving) {
         this.events = events;
         this.clock = clock;
+        this.time = new ReferenceTime(clock);
         this.store = store;
         this.protection = protection;
         this.origins = origins;
@@ -103,6 +105,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         this.instanceEvents = new InstanceEvents(events, serving);
         this.warmUps = new WarmUps(timer, clock, serving, byKey::get, this::stepped);
         protection.onChange(this::hold);
+    }
+
+    /** Returns the clock for the lists of these services. */
+    public ReferenceTime time() {
+        return time;
     }
 
     /** Sets who is told that an operator deletes a service, even an expired one. Call before the first turn. */
@@ -635,6 +642,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         if (!entry.state().isBare()) {
             throw new IllegalStateException("service with instances: " + key);
         }
+        time.pass(entry.latestSentMillis());
         byKey.remove(key);
         inOrder.remove(key);
         withoutInstances.remove(entry);

@@ -264,9 +264,7 @@ public final class ServiceView {
 
     /** Returns the {@link #payload} with a timestamp, for a response or push. */
     public ServiceAnswer answer(Selection selection, ReferenceTime time) {
-        long nowMillis = time.now();
-        // The service may be created within this millisecond, and its first list must have a later time.
-        long millis = times == null ? nowMillis - 1 : times.of(revision(), nowMillis);
+        long millis = times == null ? time.ofAbsent() : times.of(revision(), time.now());
         return new ServiceAnswer(key, selection.clusters(), payload(selection), millis);
     }
 

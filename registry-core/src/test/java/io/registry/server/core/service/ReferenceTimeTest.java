@@ -2,6 +2,7 @@ package io.registry.server.core.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.port.DistroClock;
 import io.registry.server.core.CoreFixture;
@@ -87,6 +88,30 @@ class ReferenceTimeTest {
                 .isLessThan(1_002);
         wallMillis = 5_000;
         assertThat(views.get(3).answer(Selection.ALL, time).lastRefTime()).isEqualTo(5_000);
+    }
+
+    @Test
+    void aServiceThatIsRemovedAndReturnsGetsLaterTimesWhileTheClockStandsStill() {
+        CoreFixture core = new CoreFixture();
+        CoreFixture.Receiver client = core.connect("client");
+        ServiceKey orders = CoreFixture.service("orders");
+        Instance instance = CoreFixture.instance("10.0.0.1", 80);
+        List<Long> times = new ArrayList<>();
+        Runnable ask = () -> times.add(core.services
+                .viewOrAbsent(orders)
+                .answer(Selection.ALL, core.services.time())
+                .lastRefTime());
+
+        for (int round = 0; round < 2; round++) {
+            core.operators.connections().register(CoreFixture.CALLER, client.client, orders, instance);
+            ask.run();
+            core.operators.connections().deregister(CoreFixture.CALLER, client.client, orders);
+            ask.run();
+            core.services.remove(orders);
+            ask.run();
+        }
+
+        assertThat(times).isSorted().doesNotHaveDuplicates();
     }
 
     @ParameterizedTest
