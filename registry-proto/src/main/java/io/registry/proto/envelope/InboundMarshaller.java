@@ -34,10 +34,8 @@ final class InboundMarshaller implements Marshaller<Envelope> {
             }
             return Envelope.tooLarge(String.valueOf(e.getStatus().getDescription()));
         } catch (IOException e) {
-            throw Status.INTERNAL
-                    .withDescription("message cannot be read")
-                    .withCause(e)
-                    .asRuntimeException();
+            // All bytes have arrived, so they are at fault, as those of a broken gzip stream are.
+            return Envelope.malformed("message: " + e.getMessage() + " (expected: whole, and valid in its encoding)");
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.InflaterInputStream;
 import org.junit.jupiter.api.Test;
 
 class MarshallerTest {
@@ -113,6 +114,11 @@ class MarshallerTest {
     @Test
     void aMalformedMessageIsMarkedAndDoesNotThrowIntoGrpc() {
         refused(new ByteArrayInputStream(new byte[] {0x12, 0x7f}));
+    }
+
+    @Test
+    void aMessageThatCannotBeDecompressedIsMalformed() {
+        refused(new InflaterInputStream(new ByteArrayInputStream(utf8("not compressed"))));
     }
 
     @Test
