@@ -1,6 +1,6 @@
 // Dubbo's names, in the forms that the server's class Dubbo knows.
 
-const INTERFACE = /^(?:providers|consumers):(?:[^:]+:[^:]*:[^:]*|[\w.]+\.[A-Z][\w$]*(?::[^:]+)?)$/;
+const INTERFACE = /^(?:providers|consumers):(?:(?:[\w.]+\.)?[A-Z][\w$]*:[^:]*:[^:]*|[\w.]+\.[A-Z][\w$]*(?::[^:]+)?)$/;
 
 /** @param {string} serviceName */
 export const isInterface = serviceName => INTERFACE.test(serviceName);
@@ -18,7 +18,7 @@ export const shortName = serviceName =>
     : serviceName;
 
 /** @param {string} dataId */
-export const isDefinition = dataId => /^[^:]+:[^:]*:[^:]*:(?:provider|consumer):[^:]+$/.test(dataId);
+export const isDefinition = dataId => /^(?:[\w.]+\.)?[A-Z][\w$]*:[^:]*:[^:]*:(?:provider|consumer):[^:]+$/.test(dataId);
 
 /** @param {string} dataId */
 export const isRule = dataId => /.\.(?:configurators|(?:condition|tag|script)-router|MESHAPPRULE)$/.test(dataId);
