@@ -60,9 +60,15 @@ final class AccessReportRoutes {
     }
 
     private Report lines() {
+        return new Report(report.count(), report.unlisted(), rows(report.lines()));
+    }
+
+    private List<Row> rows(List<DenialReport.Line> lines) {
+        if (lines.isEmpty()) {
+            return List.of();
+        }
         CallerNames names = CallerNames.declaredOrInferred(core);
-        List<Row> rows = report.lines().stream().map(line -> row(line, names)).toList();
-        return new Report(report.count(), report.unlisted(), rows);
+        return lines.stream().map(line -> row(line, names)).toList();
     }
 
     private static Row row(DenialReport.Line line, CallerNames names) {
