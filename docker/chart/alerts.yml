@@ -90,7 +90,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} and another member list different instances ({{ $labels.kind }})"
       - alert: RegistryLossHeld
-        expr: registry_loss_guard_held > 0
+        # The records of Dubbo's consumers are retained too, but are no problem.
+        expr: registry_loss_guard_held > 0 and max without (kind) (registry_problems{kind="loss-held"}) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} instances were lost at once and are still listed by {{ $labels.instance }}"

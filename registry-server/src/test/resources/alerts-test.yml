@@ -34,6 +34,14 @@ tests:
             exp_annotations:
               summary: 2 unnamed services have subscribers and no serving instance; at most 100 are named, if Prometheus may discover them
 
+  - name: retained records of consumers are no alert
+    interval: 1m
+    input_series:
+      - {series: 'registry_loss_guard_held{instance="a"}', values: 9x5}
+      - {series: 'registry_problems{instance="a",kind="loss-held"}', values: 0x5}
+    alert_rule_test:
+      - {alertname: RegistryLossHeld, eval_time: 5m}
+
   - name: a lost job is an alert
     interval: 1m
     promql_expr_test:
@@ -49,6 +57,7 @@ tests:
       - {series: 'registry_services_down', values: 0x20 1x20}
       - {series: 'registry_problem_severity{kind="unhealthy"}', values: 1x20 2x20}
       - {series: 'registry_loss_guard_held', values: 0x20 9x20}
+      - {series: 'registry_problems{kind="loss-held"}', values: 0x20 1x20}
       - {series: 'registry_access_source_up{source="ldap"}', values: 1x20 0x20}
       - {series: 'registry_loop_busy_seconds_total', values: 0+30x20 655+55x20}
       - {series: 'registry_problems{kind="no-majority"}', values: 0x20 1x20}
