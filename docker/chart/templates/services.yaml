@@ -24,9 +24,12 @@ metadata:
   labels: {{- include "registry.labels" (list .) | nindent 4 }}
   {{- $annotations := dict }}
   {{- if eq .Values.service.type "LoadBalancer" }}
-  {{- /* Azure probes a port that declares HTTP with GET /, and takes anything but 200 for a failure. */}}
-  {{- range compact (list 8848 (int .Values.eureka.port)) }}
-  {{- $annotations = set $annotations (printf "service.beta.kubernetes.io/port_%d_health-probe_protocol" .) "tcp" }}
+  {{- /* Azure prefers appProtocol to its own default, TCP, and to a protocol that is chosen for the whole service. */}}
+  {{- $chosen := get (.Values.service.annotations | default dict) "service.beta.kubernetes.io/azure-load-balancer-health-probe-protocol" }}
+  {{- $ports := list 8848 (int .Values.eureka.port) }}
+  {{- if $chosen }}{{ $ports = concat $ports (list 9848 (int .Values.dns.port)) }}{{ end }}
+  {{- range compact $ports }}
+  {{- $annotations = set $annotations (printf "service.beta.kubernetes.io/port_%d_health-probe_protocol" .) ($chosen | default "tcp") }}
   {{- end }}
   {{- end }}
   {{- with mergeOverwrite $annotations (.Values.service.annotations | default dict) }}

@@ -155,6 +155,14 @@ class ChartTest {
     }
 
     @Test
+    void podsRunAsTheUserOfTheImage() throws Exception {
+        Object context = at(template("{}").the("StatefulSet"), "spec", "template", "spec", "securityContext");
+
+        assertThat(Files.readAllLines(Path.of("../docker/Dockerfile")))
+                .contains("USER " + at(context, "runAsUser") + ":" + at(context, "runAsGroup"));
+    }
+
+    @Test
     void securityContextsChangeFieldByField() throws Exception {
         Run run = template("""
                 podSecurityContext: {runAsUser: "", runAsGroup: null, fsGroup: 0}
@@ -208,6 +216,16 @@ class ChartTest {
 
         assertThat(at(run.service("shop"), "metadata", "annotations"))
                 .isEqualTo(Map.of(probe.formatted(8848), "tcp", probe.formatted(8761), "http", "team", "shop"));
+    }
+
+    @Test
+    void azureKeepsTheProbeThatIsChosenForTheWholeService() throws Exception {
+        String probe = "service.beta.kubernetes.io/port_%d_health-probe_protocol";
+        String whole = "service.beta.kubernetes.io/azure-load-balancer-health-probe-protocol";
+        Run run = template("service: {type: LoadBalancer, annotations: {%s: http}}".formatted(whole));
+
+        assertThat(at(run.service("shop"), "metadata", "annotations"))
+                .isEqualTo(Map.of(whole, "http", probe.formatted(8848), "http", probe.formatted(9848), "http"));
     }
 
     @ParameterizedTest
