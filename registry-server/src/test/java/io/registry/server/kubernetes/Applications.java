@@ -38,9 +38,10 @@ final class Applications {
         /** Registers an instance with a new client, which reports the ports of the healthy ones in each list. */
         void join(String service, int port, Consumer<Set<Integer>> subscriber) throws Exception;
 
-        /** Registers a further instance. If that takes a new client, it subscribes too. */
-        default void add(String service, int port, Consumer<Set<Integer>> subscriber) throws Exception {
+        /** Registers a further instance. Returns true if that takes a new client, which subscribes too. */
+        default boolean add(String service, int port, Consumer<Set<Integer>> subscriber) throws Exception {
             join(service, port, subscriber);
+            return true;
         }
 
         /** Returns whether the publication was acknowledged. */
@@ -66,6 +67,7 @@ final class Applications {
         while (lastPort < AT_FIRST) {
             int port = ++lastPort;
             library.join(name, port, list -> received(port, list));
+            lists.putIfAbsent(port, Set.of());
             registered.add(port);
         }
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
@@ -83,7 +85,7 @@ final class Applications {
     }
 
     private void grow() {
-        if (lists.size() >= AT_FIRST && lists.values().stream().allMatch(list -> list.containsAll(registered))) {
+        if (lists.values().stream().allMatch(list -> list.containsAll(registered))) {
             living.addAll(registered);
             System.out.println(COMPLETE + Instant.now() + " " + living.size());
         }
@@ -93,7 +95,9 @@ final class Applications {
     private void add() {
         int port = ++lastPort;
         try {
-            library.add(name, port, list -> received(port, list));
+            if (library.add(name, port, list -> received(port, list))) {
+                lists.putIfAbsent(port, Set.of());
+            }
             registered.add(port);
         } catch (Exception e) {
             System.out.println(FAILED + Instant.now() + " instance " + port + ": " + e);

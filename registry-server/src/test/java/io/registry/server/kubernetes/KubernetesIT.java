@@ -44,11 +44,11 @@ class KubernetesIT {
                     .as("scaling restarts no pod")
                     .containsAll(ips);
 
-            // Two of five would be no majority.
+            // Two of five would be no majority, so the members that stop must leave for writes to go on.
             release.kill("registry-1");
+            release.awaitRecovery();
             namespace.run("kubectl scale statefulset/registry --replicas=3");
             release.awaitPods(3);
-            release.awaitRecovery();
             release.change("kubectl delete pod registry-1", 3);
             assertThat(release.members(0, "id")).isEqualTo(ids);
         }

@@ -57,12 +57,13 @@ final class NacosApplications implements Applications.Library {
 
     /** One client has them all. On two cores, dozens of clients that reconnect at once exceed their own timeouts. */
     @Override
-    public void add(String service, int port, Consumer<Set<Integer>> subscriber) throws NacosException {
+    public boolean add(String service, int port, Consumer<Set<Integer>> subscriber) throws NacosException {
         Instance instance = new Instance();
         instance.setIp("127.0.0.1");
         instance.setPort(port);
         batch.add(instance);
         gateway.batchRegisterInstance(service, "DEFAULT_GROUP", List.copyOf(batch));
+        return false;
     }
 
     @Override

@@ -101,8 +101,9 @@ final class Release implements AutoCloseable {
         namespace.signal(pod, "SIGKILL");
     }
 
-    /** Waits until writes succeed again. Those that have failed so far do not count, as after the crash of a leader. */
+    /** Waits until calls succeed again. Those that have failed so far do not count, as after the crash of a leader. */
     void awaitRecovery() {
+        Workload.awaitNewInstances(workloads);
         for (Workload workload : workloads) {
             workload.awaitWrite();
             System.out.println(workload.pod() + ": "
