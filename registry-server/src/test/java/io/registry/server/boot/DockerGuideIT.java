@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,14 +21,20 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class DockerGuideIT {
 
+    private static final String IMAGE = "registry.invalid/registry-server";
     private static final Duration POLL = Duration.ofSeconds(1);
 
     private static Terminal terminal;
+    private static boolean ownsImage;
     private static List<String> commands;
 
     @BeforeAll
     static void readGuide() throws IOException {
         terminal = Docker.assume();
+        assumeTrue(
+                terminal.attempt("docker image inspect " + IMAGE).status() != 0,
+                "the engine already has an image named " + IMAGE + ", which the commands would replace");
+        ownsImage = true;
         commands = Files.readAllLines(Docker.REPOSITORY.resolve("docs/install.md")).stream()
                 .dropWhile(line -> !line.equals("## Docker"))
                 .skip(1)
@@ -36,6 +43,13 @@ class DockerGuideIT {
                 .map(String::strip)
                 .toList();
         assertThat(commands).as("the commands, all of which the tests run").hasSize(6);
+    }
+
+    @AfterAll
+    static void removeImage() {
+        if (ownsImage) {
+            terminal.run("docker image rm --force " + IMAGE);
+        }
     }
 
     @Test
@@ -101,7 +115,6 @@ class DockerGuideIT {
     /** Calls from the network of the engine's host. */
     private static String curl(String arguments) {
         return terminal.run(
-                "docker run --rm --network host --entrypoint curl registry.invalid/registry-server -sS --max-time 60 "
-                        + arguments);
+                "docker run --rm --network host --entrypoint curl " + IMAGE + " -sS --max-time 60 " + arguments);
     }
 }
