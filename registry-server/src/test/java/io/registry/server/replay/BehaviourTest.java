@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/** The checks of behaviour in time that concern one node. The display names start with the numbers of the checklist. */
+/** The checks of behaviour in time that concern one node. */
 @Tag("protocols")
 @Tag("slow")
 class BehaviourTest {

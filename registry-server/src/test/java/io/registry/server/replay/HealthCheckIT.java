@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Active checks against real ports of this machine. The display names start with the numbers of the checklist. */
+/** Active checks against real ports of this machine. */
 @Tag("routing")
 class HealthCheckIT {
 
-    /** The checklist allows 15 s, on a machine with nothing else to do. */
+    /** A result is due within 15 s; the rest is time for a busy machine. */
     private static final Duration SOON = Duration.ofSeconds(40);
 
     private static final int CLOSED_PORT = Ports.free();

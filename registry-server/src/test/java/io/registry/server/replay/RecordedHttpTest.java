@@ -23,8 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Replays recorded requests in their order and compares the answers. Each is a test of its own, named by its number in the
- * conformance checklist; a later one may need what an earlier one left.
+ * Replays recorded requests in their order and compares the answers. Each is a test of its own, named by the id of its
+ * recording; a later one may need what an earlier one left.
  */
 @Tag("protocols")
 @Tag("node")
