@@ -71,6 +71,15 @@ jobs:
             exit 1
           fi
           echo "VERSION=$version" >>"$GITHUB_ENV"
+      - name: Take the notes from the changelog
+        run: |
+          # Relative links would lead nowhere on the release's page.
+          awk -v heading="## $VERSION" '/^## / { inside = $0 == heading; next } inside' CHANGELOG.md |
+            sed -E "s|\]\(([^):]+)\)|]($SOURCE_URL/blob/$GITHUB_REF_NAME/\1)|g" >"$RUNNER_TEMP/notes.md"
+          if ! grep -q . "$RUNNER_TEMP/notes.md"; then
+            echo "CHANGELOG.md: no notes (expected: a section \"## $VERSION\")" >&2
+            exit 1
+          fi
       - name: Build the archive, the SBOM and the libraries
         env:
           MAVEN_GPG_KEY: ${{ secrets.SIGNING_KEY }}
@@ -88,7 +97,8 @@ jobs:
           image=registry.invalid/registry-server
           docker build -f docker/Dockerfile -t "$image" -t "$image:$VERSION" --label "org.opencontainers.image.source=$SOURCE_URL" \
             --label "org.opencontainers.image.version=$VERSION" --label "org.opencontainers.image.revision=$GITHUB_SHA" .
-          docker save "$image:$VERSION" | gzip >"target/dist/registry-image-$VERSION.tar.gz"
+          # The chart, compose.yaml and the manual name the image without a tag.
+          docker save "$image:latest" "$image:$VERSION" | gzip >"target/dist/registry-image-$VERSION.tar.gz"
           REGISTRY_CLUSTER_SECRET=not-a-real-secret docker compose -f docker/compose.yaml up --no-build --wait
       - name: Package the chart
         run: |
@@ -120,9 +130,20 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          # An interrupted upload leaves a draft, which does not count.
-          [ "$(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft)" = false ] ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes target/dist/*
+          tag=$GITHUB_REF_NAME
+          # An interrupted creation leaves a draft, which does not count.
+          if [ "$(gh release view "$tag" --json isDraft --jq .isDraft)" != false ]; then
+            gh release create "$tag" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" target/dist/*
+            exit
+          fi
+          # A release that was made on GitHub's page has no files. The checksums go last, to mark a complete upload.
+          complete=$(gh release view "$tag" --json assets --jq 'any(.assets[]; .name == "SHA256SUMS")')
+          if [ "$complete" != true ]; then
+            gh release upload "$tag" --clobber target/dist/registry-*
+            gh release upload "$tag" target/dist/SHA256SUMS
+          fi
+          notes=$(gh release view "$tag" --json body --jq .body)
+          [ -n "$notes" ] || gh release edit "$tag" --notes-file "$RUNNER_TEMP/notes.md"
       # Central takes a version only once, so this follows the steps that can be repeated.
       - name: Publish the libraries
         if: env.TO_CENTRAL == 'true'

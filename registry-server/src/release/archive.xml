@@ -36,7 +36,7 @@
     <copy file="${module}/../LICENSE" todir="${stage}"/>
     <!-- The help text, error messages and the sample settings name pages of the manual. -->
     <copy todir="${stage}">
-      <fileset dir="${module}/.." includes="README*.md docs/**"/>
+      <fileset dir="${module}/.." includes="README*.md CHANGELOG.md docs/**"/>
     </copy>
     <java sourcefile="${module}/src/release/java/io/registry/release/LinkToSource.java" fork="true" failonerror="true" unless:blank="${source}">
       <classpath refid="maven.runtime.classpath"/>

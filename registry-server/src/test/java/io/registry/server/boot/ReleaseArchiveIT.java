@@ -64,6 +64,7 @@ class ReleaseArchiveIT {
                                 "monitoring/dashboard.json",
                                 "README.md",
                                 "README.zh.md",
+                                "CHANGELOG.md",
                                 "LICENSE",
                                 "THIRD-PARTY-NOTICES.txt")
                         .map(file -> NAME + "/" + file)
