@@ -31,7 +31,7 @@ public final class FeatureLevel {
     /** {@link HistoryRules#LEVEL_5}: a share of the history for each namespace, and versions with their own time. */
     public static final int HISTORY_SHARES = 5;
 
-    /** {@link ImportMark}s. */
+    /** {@link ImportMark}s. Below it, a repeated import or export cannot tell which side changed an item. */
     public static final int IMPORT_MARKS = 6;
 
     /** Versions with a message, and the purge of an entry's versions. */
@@ -43,10 +43,13 @@ public final class FeatureLevel {
     /** {@code GrayRelease}s and their versions. */
     public static final int GRAY_RELEASES = 9;
 
-    /** {@code Zone}s and {@code TrafficRule}s. */
+    /** {@code Zone}s, {@code TrafficRule}s, and the drain of a network or zone. */
     public static final int TRAFFIC = 10;
 
-    /** All that version 1.1.0 stores and 1.0.0 cannot read. */
+    /**
+     * Changes of only an entry's description and tags, the outage grace and the revocation of JWTs, and the creators of
+     * API tokens. Below it, a user's role from a group stays as long as any group is mapped to it.
+     */
     public static final int VERSION_1_1 = 11;
 
     /** The highest level that this server supports. */
