@@ -28,6 +28,9 @@ import org.w3c.dom.Node;
  * notice file that they carry, and those that we keep for libraries that leave theirs out. Fails for a library with no
  * text, unless it has our own licence. The build runs this file as a script, with the jar, Maven's runtime class path,
  * the directory of the kept texts and the file to write.
+ *
+ * <p>If a library leaves its licence or {@code NOTICE} out of its jar, copy the text from its sources to
+ * {@code licences/NAME.txt}, which covers {@code NAME-*.jar}. Check this yourself for a library under Apache 2.0.
  */
 final class ThirdPartyNotices {
 

@@ -19,6 +19,25 @@
  *   <li>If one of three members is frozen for up to 50 s, every live heartbeat instance stays healthy
  *       ({@code FrozenMemberTest}).
  * </ul>
+ *
+ * <p>Beyond what {@code docs/guarantees.md} does not promise to users, these anomalies remain:
+ *
+ * <ul>
+ *   <li>Writes of different clients are unordered.
+ *   <li>An HTTP client's older registration can replace a newer one until the client registers again. This happens if a
+ *       stalled member executes a timed-out request late, or if clocks are wrong and the member that detected the
+ *       conflict died or lost the client. It also happens if only a member that then crashed had the newer one, because
+ *       saved instances give way.
+ *   <li>A pause, like a partition, can hide a live instance, or bring a deregistered one back as an orphan.
+ *       {@code Anomalies} counts both.
+ *   <li>Only the owner resends a lost deregistration. If it stalls or dies first, a member that missed it may list the
+ *       instance until the owner is back or the orphan expires.
+ *   <li>No digest covers an orphan, so one that is exempt from timeouts can stay wrong, and spreads to members that
+ *       restart.
+ * </ul>
+ *
+ * <p>These cases have no test of their own: a partition of two members, or of five without a majority; ephemeral
+ * instances when a dead member is removed; the ephemeral snapshot with a full disk, or its expiry after a clock jump.
  */
 @NullMarked
 package io.registry.distro.sim;

@@ -7,6 +7,21 @@
  * overtakes the setup waits for up to 2 s. In the envelope, {@code metadata.type} names the message and
  * {@code body.value} holds its JSON. Unknown fields are skipped.
  *
+ * <p>The client sends {@code HealthCheckRequest} to keep its connection alive; HTTP/2 pings are allowed once a minute,
+ * but do not count. SDKs retry an {@code ErrorResponse}, so most invalid requests are answered with their normal response
+ * type and an error code. Oversized messages, and connections over a limit at setup, end with {@code RESOURCE_EXHAUSTED}.
+ *
+ * <p>Besides deltas, these extensions go beyond Nacos's protocol:
+ *
+ * <ul>
+ *   <li>The setup's label {@code maxMessageBytes} declares the largest message that the client accepts.
+ *   <li>{@link AwaitSubscribersRequest}, with the ability {@code awaitSubscribers}, waits until all subscribers have
+ *       acknowledged this connection's writes.
+ *   <li>{@link ServerPush.ListWithheld}, with the ability {@code notifyListWithheld}, says that a list has outgrown the
+ *       client's limit.
+ *   <li>In the response to a listener, {@code deniedConfigs} lists the entries that were skipped for lack of permission.
+ * </ul>
+ *
  * <p>A deregistration that names no address of a batch, and every one from {@code Registry-Java-Client}, removes the
  * connection's whole registration of the service. If it has none, the server removes the instance that an earlier
  * connection left at that address.

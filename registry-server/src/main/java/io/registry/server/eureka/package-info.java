@@ -26,6 +26,18 @@
  *   <li>If an id changes its address, a delta also removes the old address. If a replica leaves, it also has one that
  *       remains at its address. Its {@code versions__delta} is a digest of the changes, not a counter.
  * </ul>
+ *
+ * <p>Eureka accepts the following, but this registry answers 400:
+ *
+ * <ul>
+ *   <li>An {@code app} that is no valid service name, or that names a service of persistent instances.
+ *   <li>An id that starts with a dot or {@code mirror:}, has a slash, backslash, semicolon or control character, or has
+ *       over 1,024 characters.
+ *   <li>No port to call, a port outside 0 to 65535, or an unknown status.
+ *   <li>A value of the wrong type, such as a word for a number or nested metadata, and text after the JSON.
+ *   <li>Metadata, URLs and vips beyond the limit of metadata, and unpaired surrogates.
+ *   <li>A metadata call with a key of the server's.
+ * </ul>
  */
 @NullMarked
 package io.registry.server.eureka;

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * A real server on free ports and a data directory of its own. {@link #start} runs it in this JVM. {@link #fork} runs the
  * built jar as a process, for tests that kill or pause it or measure its heap; only an {@code *IT} has the jar. The
  * output goes to a file beside the data, which {@link #log()} reads.
+ *
+ * <p>Unlike a user's server, it has cheap password hashes, checks no instance's health unless a test names its network,
+ * and runs without the optimizing compiler. In the test's JVM it also has the serial collector. So its costs and pauses
+ * say little about production.
  */
 public final class TestServer implements AutoCloseable {
 

@@ -34,6 +34,7 @@ final class DistroRoutes {
     private static final Param<String> PORT = Param.text("port", "The instance's port.");
     private static final String RESPONSIBLE = "Names the member that is responsible for an instance with heartbeats.";
 
+    /** The {@code state} is {@code loading}, {@code ready} or {@code settled}. */
     record Status(
             String node,
             long incarnation,
@@ -46,6 +47,14 @@ final class DistroRoutes {
             long driftMillis,
             List<Peer> peers) {}
 
+    /**
+     * Another member, as this one sees it.
+     *
+     * @param silentMillis the time since its last message
+     * @param waiting the changes that it has not acknowledged, whose age is {@code lagMillis}
+     * @param differing the buckets, of 256, that have differed for {@code differingMillis}
+     * @param loading the buckets still to load
+     */
     record Peer(
             String id,
             String address,

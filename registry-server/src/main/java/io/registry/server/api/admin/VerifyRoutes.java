@@ -30,6 +30,12 @@ final class VerifyRoutes {
     /** Lists are truncated to this length; their counts are complete. */
     private static final int LISTED_MAX = 1_000;
 
+    /**
+     * How the members' records of a service differ.
+     *
+     * @param equal whether all members answered and agree
+     * @param lookedAtBuckets the differing buckets that were examined, with about 5,000 records at most
+     */
     record Comparison(
             boolean equal,
             List<MemberCounts> members,
@@ -38,7 +44,7 @@ final class VerifyRoutes {
             int differences,
             List<Difference> differing) {}
 
-    /** A {@link Comparison}, followed by what this member hides and what has no live owner. */
+    /** A {@link Comparison}, followed by the addresses that a persistent service hides, and the orphans. */
     record Verification(
             boolean equal,
             List<MemberCounts> members,
@@ -71,6 +77,10 @@ final class VerifyRoutes {
             int lapse,
             List<Copy> members) {}
 
+    /**
+     * A member has the {@code newest} record, an {@code older} one, {@code nothing}, or {@code other} content at the same
+     * version.
+     */
     record Copy(String id, String has) {}
 
     record HiddenPublication(String client, List<String> instances) {}

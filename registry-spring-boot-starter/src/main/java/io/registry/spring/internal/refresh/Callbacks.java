@@ -15,6 +15,22 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * Decides whether the destroy and init callbacks of a properties bean may run with a change. They may, unless the first
  * would lose work, or end something that the second does not begin again. Each condition has a bean in the table of
  * {@code OrdinaryBeansIT}.
+ *
+ * <p>A destroy callback could end something for good if the bean:
+ *
+ * <ul>
+ *   <li>has a resource that neither its init callback nor a getter builds again, or that another bean holds too;
+ *   <li>sets a flag that the init callback does not set back, or has another bean close its resource;
+ *   <li>has no init callback, and calls other classes than loggers and the JDK's.
+ * </ul>
+ *
+ * <p>It could lose work if the bean:
+ *
+ * <ul>
+ *   <li>holds a data source, one of Spring's executors that does not wait for its tasks, or a thread that it neither
+ *       interrupts nor joins;
+ *   <li>calls {@code shutdownNow} before any {@code awaitTermination}.
+ * </ul>
  */
 final class Callbacks {
 
