@@ -7,9 +7,10 @@ import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {link} from '../route.js';
 import {t, term, time} from '../text.js';
-import {addressLink, badge, button, icon, notice, pager, permission, serviceLink, table, textLink} from '../ui.js';
+import {addressLink, badge, button, icon, notice, pager, permission, placeOf, table, textLink} from '../ui.js';
 import {instanceCause} from './calls.js';
 import {checkReason} from './checks.js';
+import {shortName} from './dubbo.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 import {adjust, disable, enable, weightField} from './overrides.js';
 
@@ -24,7 +25,7 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
     table(
       page.pageItems,
       [
-        withService && {title: t('service'), sort: 'service', cell: row => serviceLink(row.service)},
+        withService && {title: t('service'), sort: 'service', cell: serviceOf},
         {title: t('address'), sort: 'address', cell: row => [addressLink(row), client(row)]},
         {
           title: t('state'),
@@ -45,6 +46,12 @@ export function instanceTable(page, {withService = false, checks = [], empty}) {
     pager(page),
   ];
 }
+
+/** The whole name of an interface would push the actions off the screen. @param {Instance} row */
+const serviceOf = ({service}) => [
+  html`<span title=${service.serviceName}>${textLink(shortName(service.serviceName), link('service', service))}</span>`,
+  placeOf(service),
+];
 
 /** @param {Instance} row */
 const isPersistent = row => Boolean(row.clientId?.endsWith('#false'));

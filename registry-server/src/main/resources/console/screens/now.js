@@ -16,8 +16,8 @@ export function view() {
   const scope = onlyVisible();
   const problems = watch('admin/core/state/problems', scope);
   const summary = watch('admin/core/state/summary', scope);
-  const latest = {...scope, fold: true, namespaceId: route().params.namespaceId};
-  const history = watch('admin/ns/history', {...latest, limit: 6, audit: audit()});
+  const latest = {...scope, fold: true, audit: audit(), namespaceId: route().params.namespaceId};
+  const history = watch('admin/ns/history', {...latest, limit: 6});
   const changes = watch('admin/ns/history', {...latest, limit: 5, kind: 'operated'}).data;
   const drains = !scope.visible && watch('admin/ns/drain/list', {pageSize: 1}).data?.totalCount;
   return [

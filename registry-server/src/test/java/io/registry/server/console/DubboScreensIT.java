@@ -86,6 +86,22 @@ class DubboScreensIT extends BrowserSuite {
     }
 
     @Test
+    void anAddressListsItsInterfacesWithoutTheirPackage() {
+        tab.go("address?ip=127.72.0.2");
+
+        assertThat(tab.page().getByTitle(STOCK)).hasText("Stock");
+    }
+
+    @Test
+    void theLatestOperatorCallsIncludeThoseAboutNoService() {
+        api.call("POST", "admin/core/namespace?namespaceId=staging&namespaceName=staging");
+
+        tab.go("now");
+
+        assertThat(tab.page().locator(".card:has(.footnote)")).containsText("Create namespace");
+    }
+
+    @Test
     void disablingUnderAnInterfaceOffersTheDrain() {
         tab.go("service?serviceName=" + STOCK).click("Disable").sees("also serves depot and others");
 
