@@ -22,7 +22,11 @@ import org.testcontainers.lifecycle.Startables;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Three nodes of the image that {@code docker/Dockerfile} makes, with a read-only root, on a Docker engine. */
+/**
+ * Three nodes of the image that {@code docker/Dockerfile} makes, with a read-only root, on a Docker engine. It runs alone,
+ * because the engine fails to pause a container whose threads get no CPU.
+ */
+@Tag("alone")
 @Tag("containers")
 @Tag("long")
 class ContainerClusterIT {
