@@ -102,6 +102,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <oauth2-oidc-sdk.version>11.39</oauth2-oidc-sdk.version>
     <mock-oauth2-server.version>3.0.3</mock-oauth2-server.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <playwright.version>1.64.0</playwright.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <openapi-parser.version>2025.5</openapi-parser.version>

@@ -129,6 +129,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The specification's own verifier of signed webhooks. -->
+      <groupId>com.standardwebhooks</groupId>
+      <artifactId>standardwebhooks</artifactId>
+      <version>${standardwebhooks.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Makes the image of docker/ and runs it, where a Docker engine answers. -->
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers</artifactId>

@@ -96,6 +96,11 @@ alerts:
   enabled: false
   labels: {}
 
+# The targets of docs/notifications.md, by name. existingSecret names a Secret with the key url and, if calls are signed, the key
+# secret. events, include and exclude are optional. The pods read a changed Secret at their next start.
+#   ops: {format: feishu, existingSecret: ops-robot, events: [config, services], include: ["prod/*/*"]}
+notifications: {}
+
 # Any other setting of docs/reference/settings.md, such as registry.limits.connections: 20000
 settings: {}
 # Variables in the form of Kubernetes, for settings that are secret.

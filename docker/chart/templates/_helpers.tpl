@@ -61,6 +61,9 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
 {{- fail "dns.namespaces: not set (expected: the namespaces that anybody may read through DNS, since clients must log in)" }}
 {{- end }}
 {{- range $name, $value := .Values.settings }}
+{{- if regexMatch "(?i)^registry\\.notify\\.(targets|.*\\.url)$" $name }}
+{{- fail (printf "settings: %s (expected: in notifications, which takes the URL from a Secret)" $name) }}
+{{- end }}
 {{- if regexMatch "(?i)(secret|password|token.?keys)$" $name }}
 {{- fail (printf "settings: %s (expected: in env, from a Secret; settings are visible to all who may list pods)" $name) }}
 {{- end }}

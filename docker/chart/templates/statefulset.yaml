@@ -111,6 +111,22 @@ spec:
             - {name: {{ $variable }}, value: {{ quote $value }}}
             {{- end }}
             {{- end }}
+            {{- with .Values.notifications }}
+            - {name: REGISTRY_NOTIFY_TARGETS, value: {{ keys . | sortAlpha | join "," | quote }}}
+            {{- range $target, $values := . }}
+            {{- $prefix := printf "REGISTRY_NOTIFY_%s" ($target | upper | replace "-" "_") }}
+            - {name: {{ $prefix }}_FORMAT, value: {{ $values.format }}}
+            - name: {{ $prefix }}_URL
+              valueFrom: {secretKeyRef: {name: {{ quote $values.existingSecret }}, key: url}}
+            - name: {{ $prefix }}_SECRET
+              valueFrom: {secretKeyRef: {name: {{ quote $values.existingSecret }}, key: secret, optional: {{ ne $values.format "json" }}}}
+            {{- range $list := list "events" "include" "exclude" }}
+            {{- with get $values $list }}
+            - {name: {{ $prefix }}_{{ upper $list }}, value: {{ join "," . | quote }}}
+            {{- end }}
+            {{- end }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: http, containerPort: 8848}

@@ -24,6 +24,7 @@ export default {
   'problem.list-too-large': 'List too large',
   'problem.mirror-link': 'Mirror cut off',
   'problem.mirror-differs': 'Mirror differs',
+  'problem.notifications': 'Notifications fail',
   'problem.dns-clash': 'DNS names clash',
   'problem.gray-release': 'Old gray release',
   'problem.switched-off': 'Function switched off',
@@ -168,6 +169,9 @@ export default {
     "Let the mirror's user read every mirrored namespace there. Move nothing until the report is back.",
   'text.mirror-differs': 'The two sides do not list {service} alike: {addresses}.',
   'advice.mirror-differs': 'Open Mirror for the reason of each instance.',
+  'text.notifications-fail': 'Notifications do not reach the target {subject}: {cause}.',
+  'advice.notifications-fail':
+    "Check the receiver, and the target's URL, format and secret. Changes wait in the history meanwhile.",
   'text.dns-clash': '{count} services have the DNS name {subject}, which answers with the first of them: {services}.',
   'advice.dns-clash': 'Rename all but one. DNS names ignore case and punctuation.',
   'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',

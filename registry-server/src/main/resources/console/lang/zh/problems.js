@@ -24,6 +24,7 @@ export default {
   'problem.list-too-large': '列表过大',
   'problem.mirror-link': '镜像连接中断',
   'problem.mirror-differs': '镜像不一致',
+  'problem.notifications': '通知发送失败',
   'problem.dns-clash': 'DNS 名称冲突',
   'problem.gray-release': '灰度发布过久',
   'problem.switched-off': '功能已关闭',
@@ -171,6 +172,8 @@ export default {
   'advice.grpc-buffers': '请排查发起调用后不传完的客户端。',
   'text.check-resolver': '{member} 因 DNS 解析超过 1 秒而延迟了健康检查，累计 {count} 次。',
   'advice.check-resolver': '请检查域名服务器，或改用 IP 地址注册这些实例。',
+  'text.notifications-fail': '通知无法送达目标 {subject}：{cause}。',
+  'advice.notifications-fail': '请检查接收方，以及该目标的 URL、格式和密钥。在此期间，变更会保留在历史版本中等待发送。',
   'text.dns-clash': '{count} 个服务的 DNS 名称都是 {subject}，查询只返回其中第一个：{services}。',
   'advice.dns-clash': '只保留一个，其余服务请改名。DNS 名称不区分大小写和标点。',
 };

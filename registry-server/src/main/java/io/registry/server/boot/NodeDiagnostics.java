@@ -5,6 +5,7 @@ import io.registry.server.audit.AuditLog;
 import io.registry.server.audit.InstanceJournal;
 import io.registry.server.core.LocalState;
 import io.registry.server.core.member.Reason;
+import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.DeniedCalls;
 import io.registry.server.diagnostics.HealthWatch;
 import io.registry.server.diagnostics.OutageProblems;
@@ -17,6 +18,7 @@ import java.util.Map;
 /** The parts of a node that record what has happened and report what is wrong. */
 record NodeDiagnostics(
         ProblemWatch problems,
+        ClusterProblems everywhere,
         AuditLog audit,
         InstanceJournal journal,
         RecentChanges recent,
@@ -61,6 +63,7 @@ record NodeDiagnostics(
 
         return new NodeDiagnostics(
                 problems,
+                new ClusterProblems(state.members(), problems, address, local.clock()),
                 audit,
                 new InstanceJournal(local.loop(), base.threads().disk()::execute),
                 new RecentChanges(base.clock()::wallMillis),

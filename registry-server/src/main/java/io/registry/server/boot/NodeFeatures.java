@@ -30,6 +30,7 @@ import io.registry.server.metrics.CoreMeters;
 import io.registry.server.metrics.PushMetrics;
 import io.registry.server.mirror.MirrorFeature;
 import io.registry.server.net.ip.IpNetworks;
+import io.registry.server.notify.NotifyFeature;
 import io.registry.server.oidc.OidcFeature;
 import io.registry.server.raft.RaftLog;
 import io.registry.server.settings.HeapShares;
@@ -125,6 +126,11 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 new EurekaFeature(context, Math::random, heap.allInstances()),
                 monitoring(context, base, diagnostics, subscribers, state.pushMetrics()),
                 new MirrorFeature(context, properties.mirror(), properties.massLoss(), heap.mirrorLists()),
+                new NotifyFeature(
+                        context,
+                        properties.notifications(),
+                        properties.cluster().name(),
+                        diagnostics.everywhere()),
                 cluster,
                 new AccountFeature(
                         context,
@@ -217,7 +223,13 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 properties.prometheusDiscovery(),
                 properties.heap().allInstances());
         return new MonitoringFeature(
-                context, config, diagnostics.problems(), diagnostics.progress()::problem, subscribers, pushes);
+                context,
+                config,
+                diagnostics.problems(),
+                diagnostics.everywhere(),
+                diagnostics.progress()::problem,
+                subscribers,
+                pushes);
     }
 
     private static MaintenanceFeature maintenance(

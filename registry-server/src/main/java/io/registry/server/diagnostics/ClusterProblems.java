@@ -54,6 +54,11 @@ public final class ClusterProblems {
         members.handleAsync(PeerCall.PROBLEMS, query -> CompletableFuture.completedFuture(here.now()));
     }
 
+    /** Returns the problems of this member, most severe first. */
+    public List<Problem> here() {
+        return here.now();
+    }
+
     /** Returns the problems of all members, most severe first. */
     public CompletionStage<List<Report>> everywhere() {
         List<Report> all = new ArrayList<>(seen(here.now(), address));

@@ -23,11 +23,11 @@ public final class OutageProblems implements ProblemSource {
     public void collect(Consumer<Problem> found) {
         outages.current().values().stream()
                 .limit(SERVICES_MAX)
-                .map(OutageProblems::problem)
+                .map(OutageProblems::of)
                 .forEach(found);
     }
 
-    private static Problem problem(Outage outage) {
+    public static Problem of(Outage outage) {
         Reason reason = switch (outage.cause()) {
             case NO_INSTANCES -> Reason.NO_INSTANCES;
             case NONE_HEALTHY -> Reason.NONE_HEALTHY;

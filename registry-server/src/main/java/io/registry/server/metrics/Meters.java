@@ -54,8 +54,8 @@ public final class Meters {
     }
 
     /** Declares a time, which is shown in seconds. */
-    public void millis(String name, Supplier<Number> source) {
-        TimeGauge.builder(name, source, TimeUnit.MILLISECONDS).register(registry);
+    public void millis(String name, Supplier<Number> source, String... tags) {
+        TimeGauge.builder(name, source, TimeUnit.MILLISECONDS).tags(tags).register(registry);
     }
 
     public void counter(String name, DoubleSupplier source, String... tags) {

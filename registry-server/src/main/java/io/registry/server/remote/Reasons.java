@@ -8,6 +8,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -44,26 +45,35 @@ public final class Reasons {
 
     /** Most exceptions of the JDK's client have no message. */
     public static String ofSilence(Throwable failure) {
+        String message = failure.getMessage();
+        // The message then quotes what was received.
+        String other = message == null
+                ? "the connection was closed"
+                : message.contains("status line") ? "not HTTP/1.1; it may be the gRPC port" : message;
+        return describe(
+                failure,
+                refusal -> ": " + refusal.getMessage()
+                        + "; name a CA file, or a trust store with java -Djavax.net.ssl.trustStore=FILE",
+                other);
+    }
+
+    /** The same for a call whose URL is a secret. It quotes no exception, which may quote the host or the response. */
+    public static String withoutAddress(Throwable failure) {
+        return describe(failure, refusal -> "", "the connection failed before a whole response");
+    }
+
+    private static String describe(Throwable failure, Function<Throwable, String> certificateDetail, String other) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
                 return "unknown host";
             }
             if (cause instanceof GeneralSecurityException) {
-                return "its certificate is not accepted: " + cause.getMessage()
-                        + "; name a CA file, or a trust store with java -Djavax.net.ssl.trustStore=FILE";
+                return "its certificate is not accepted" + certificateDetail.apply(cause);
             }
             if (cause instanceof HttpTimeoutException || cause instanceof TimeoutException) {
                 return "timed out";
             }
         }
-        if (failure instanceof ConnectException) {
-            return "cannot connect";
-        }
-        String message = failure.getMessage();
-        if (message == null) {
-            return "the connection was closed";
-        }
-        // The message then quotes what was received.
-        return message.contains("status line") ? "not HTTP/1.1; it may be the gRPC port" : message;
+        return failure instanceof ConnectException ? "cannot connect" : other;
     }
 }

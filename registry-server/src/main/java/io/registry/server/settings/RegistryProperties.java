@@ -18,6 +18,7 @@ import io.registry.server.health.NetworkProbe;
 import io.registry.server.http.servlet.ExtraPort;
 import io.registry.server.mirror.sync.MirrorConfig;
 import io.registry.server.net.SocketTls;
+import io.registry.server.notify.NotifyConfig;
 import io.registry.server.peer.PeerConfig;
 import io.registry.server.raft.RaftConfig;
 import io.registry.server.storage.BackupSchedule;
@@ -66,6 +67,7 @@ public record RegistryProperties(
         AuditConfig audit,
         @Nullable BackupSchedule backups,
         @Nullable MirrorConfig mirror,
+        NotifyConfig notifications,
         TlsSettings tls,
         HealthCheck healthCheck,
         Duration emptyServiceExpireAfter,
@@ -121,6 +123,7 @@ public record RegistryProperties(
                 AuditSettings.read(settings, dataDir, raft.diskReserve()),
                 BackupSettings.read(settings, raft.diskReserve()),
                 MirrorSettings.read(settings),
+                NotifySettings.read(settings, limits.configuration().history().versions()),
                 TlsSettings.read(settings),
                 HealthCheck.read(settings),
                 settings.duration("registry.empty-service.expire-after", MINUTE, SECOND, HOUR.multipliedBy(24)),

@@ -78,10 +78,15 @@ public final class Settings {
 
         /** The value for a log line: shortened, without control characters, secrets masked. */
         String forLog() {
-            if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token).*")) {
+            if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token|notify).*")) {
                 return "***";
             }
             return shown(value);
+        }
+
+        /** The same for a name that is not known. It may be a typo for that of a URL which is a secret. */
+        String unknownForLog() {
+            return value.contains("://") ? "***" : forLog();
         }
     }
 
@@ -560,7 +565,18 @@ public final class Settings {
         });
         byDots.forEach((key, given) -> {
             if (isUnread(key)) {
-                throw new StartupException(given.name() + ": " + given.forLog() + unknown(nearest(key), given));
+                throw new StartupException(given.name() + ": " + given.unknownForLog() + unknown(nearest(key), given));
+            }
+        });
+    }
+
+    /** Rejects the unread properties under a prefix whose names follow a rule, instead of coming from a fixed list. */
+    void refuseUnknownUnder(String prefix, String rule) {
+        byDots.forEach((key, given) -> {
+            if (key.startsWith(dots(prefix)) && isUnread(key) && nearest(key).isEmpty()) {
+                // In a line without a separator, the name includes the value.
+                String name = given.name().replaceFirst("(?is)(\\.secret|\\.url)[^.]+$", "$1...");
+                throw refusal(name, given.value(), rule, given);
             }
         });
     }
@@ -588,7 +604,7 @@ public final class Settings {
             String meant = nearest(key);
             if (!meant.isEmpty()
                     || (arguments.contains(key) && !OF_SPRING.matcher(key).matches())) {
-                lines.add("not used: " + given.name() + ": " + given.forLog() + unknown(meant, given));
+                lines.add("not used: " + given.name() + ": " + given.unknownForLog() + unknown(meant, given));
             }
         });
         return lines;

@@ -172,7 +172,7 @@ class ArchitectureTest {
                 onlyIn("org.springframework..", "boot..", "settings", "auth.."),
                 onlyIn("io.grpc..", "grpc..", "health..", "peer..", "net.."),
                 onlyIn("jakarta.servlet..", "http..", "api..", "console", "peer.http..", "boot.."),
-                onlyIn("tools.jackson..", "http..", "api..", "console", "cli..", "remote", "syntax"),
+                onlyIn("tools.jackson..", "http..", "api..", "console", "cli..", "notify", "remote", "syntax"),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
                 onlyIn("org.apache.ratis..", "raft.."),
                 onlyIn(SERVER + "raft..", "raft..", "boot..", "settings", "cli.."),

@@ -142,6 +142,27 @@ class ChartTest {
     }
 
     @Test
+    void aTargetOfNotificationsTakesItsUrlFromASecret() throws Exception {
+        Run run = template("""
+                notifications:
+                  on-call: {format: feishu, existingSecret: robot, events: [config, services], include: ["*/G/*", a/b/c]}
+                  audit: {format: json, existingSecret: hook}
+                """);
+
+        assertThat(at(run.the("StatefulSet"), "spec", "template", "spec", "containers", 0, "env")
+                        .toString())
+                .contains(
+                        "{name=REGISTRY_NOTIFY_TARGETS, value=audit,on-call}",
+                        "{name=REGISTRY_NOTIFY_ON_CALL_FORMAT, value=feishu}",
+                        "{name=REGISTRY_NOTIFY_ON_CALL_URL, valueFrom={secretKeyRef={name=robot, key=url}}}",
+                        "{name=robot, key=secret, optional=true}",
+                        "{name=REGISTRY_NOTIFY_ON_CALL_EVENTS, value=config,services}",
+                        "{name=REGISTRY_NOTIFY_ON_CALL_INCLUDE, value=*/G/*,a/b/c}",
+                        "{name=hook, key=secret, optional=false}")
+                .doesNotContain("_EXCLUDE", "AUDIT_EVENTS");
+    }
+
+    @Test
     void aPackagedCopyHasTheAlertRules() throws Exception {
         Path copy = directory.resolve("copy");
         assertThat(run("cp", "-R", CHART, copy.toString()).status()).isZero();
@@ -235,6 +256,8 @@ class ChartTest {
             tls: {secret: pem, clientAuth: true}       | tls.clientAuth: true (expected:
             settings: {registry.access.tokenKeys: a}   | settings: registry.access.tokenKeys (expected: in env
             settings: {server.port: 80}                | settings: server.port (expected: not set
+            settings: {registry.notify.ops.url: a}     | settings: registry.notify.ops.url (expected: in notifications
+            notifications: {ops: {format: slack}}      | existingSecret
             podLabels: {app: mine}                     | podLabels: app (expected:
             ingress: {enabled: true}                   | ingress.hosts: not set
             dns: {port: 8600}                          | dns.namespaces: not set

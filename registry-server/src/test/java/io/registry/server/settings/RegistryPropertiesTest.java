@@ -134,6 +134,8 @@ class RegistryPropertiesTest {
         expected.put("registry.mirror.context-path", "/nacos");
         expected.put("registry.mirror.grpc-port-offset", "1000");
         expected.put("registry.mirror.trust-certificate", "");
+        expected.put("registry.notify.targets", "");
+        expected.put("registry.notify.problem-after", "60s");
         expected.put("registry.tls.http", "off");
         expected.put("registry.tls.grpc", "off");
         expected.put("registry.tls.cluster", "off");

@@ -107,6 +107,7 @@ public record Problem(
         LIST_TOO_LARGE("list-too-large"),
         MIRROR_LINK("mirror-link"),
         MIRROR_DIFFERS("mirror-differs"),
+        NOTIFICATIONS("notifications"),
         DNS_CLASH("dns-clash"),
         GRAY_RELEASE("gray-release"),
         SWITCHED_OFF("switched-off"),

@@ -254,6 +254,10 @@ public enum Reason {
             "The two sides do not list {service} alike[ ({state})]: {addresses}.",
             "GET /nacos/v3/admin/core/mirror gives the reason for each instance.",
             "Open Mirror for the reason of each instance."),
+    NOTIFICATIONS_FAIL(
+            Kind.NOTIFICATIONS,
+            "Notifications do not reach the target {subject}: {cause}.",
+            "Check the receiver, and the target's URL, format and secret. Changes wait in the history meanwhile."),
     DNS_CLASH(
             Kind.DNS_CLASH,
             "{count} services have the DNS name {subject}, which answers with the first of them: {services}.",

@@ -17,7 +17,13 @@ public final class ClusterSwitches {
     /** Names the latest {@link ConfigCommand.PurgeHistory}. When it changes, each member erases its earlier log. */
     public static final String LAST_PURGE = "lastPurge";
 
-    static final List<String> ALL = List.of(FEATURE_LEVEL, CLUSTER_ID, LAST_PURGE);
+    /** Holds how far in the history each target of notifications has got. */
+    public static final String NOTIFY_CURSORS = "notifyCursors";
+
+    /** Holds the problems whose start each target of notifications has been sent. */
+    public static final String NOTIFY_PROBLEMS = "notifyProblems";
+
+    static final List<String> ALL = List.of(FEATURE_LEVEL, CLUSTER_ID, LAST_PURGE, NOTIFY_CURSORS, NOTIFY_PROBLEMS);
 
     private ClusterSwitches() {}
 

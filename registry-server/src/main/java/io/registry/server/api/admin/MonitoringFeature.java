@@ -36,17 +36,14 @@ public final class MonitoringFeature implements Feature {
             NodeContext node,
             Config config,
             ProblemWatch problems,
+            ClusterProblems everywhere,
             Supplier<@Nullable Problem> starting,
             SubscriberSearch subscribers,
             PushMetrics pushes) {
         this.node = node;
         this.config = config;
         this.problems = problems;
-        this.everywhere = new ClusterProblems(
-                node.members(),
-                problems,
-                config.self().address(),
-                node.core().local().clock());
+        this.everywhere = everywhere;
         this.starting = starting;
         this.subscribers = subscribers;
         this.pushes = pushes;

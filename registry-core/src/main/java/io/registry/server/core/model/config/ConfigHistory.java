@@ -82,6 +82,11 @@ public final class ConfigHistory {
         return byId.get(id);
     }
 
+    /** Returns the versions with a higher id, in the order of their ids. */
+    public Iterable<ConfigVersion> after(long id) {
+        return byId.tailMap(id, false).values();
+    }
+
     /** Returns the versions of an entry and of its gray releases, the newest first. */
     public List<ConfigVersion> versions(ConfigKey key) {
         return List.copyOf(versionsOf(key).versions().descendingMap().values());

@@ -1,0 +1,66 @@
+package io.registry.server.notify;
+
+import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A stretch of the history after a cursor, as one target sees it.
+ *
+ * @param first the first of the changes that the target wants; no more than a chat message lists
+ * @param count all the changes that it wants
+ * @param restored the versions that were left out because a restore or an import added them
+ * @param lastId where the stretch ends
+ * @param afterGap whether versions are missing in or before the stretch
+ */
+record Backlog(List<ConfigVersion> first, int count, int restored, long lastId, boolean afterGap) {
+
+    /** How much older than its commit a change can be dated, by a slow write or a slow clock. */
+    private static final long DATED_EARLY_MAX = 60_000;
+
+    /** Reads up to the last of {@code countMax} wanted changes; with 0, up to just before the first. */
+    static Backlog read(ConfigHistory history, Cursor cursor, Target target, int countMax) {
+        List<ConfigVersion> first = new ArrayList<>();
+        int count = 0;
+        int restored = 0;
+        long lastId = cursor.lastId();
+        boolean gap = cursor.afterGap();
+        for (ConfigVersion version : history.after(lastId)) {
+            boolean isRestored = isRestored(version, history, cursor);
+            boolean wanted = !isRestored && wants(target, version.key());
+            if (wanted && countMax == 0) {
+                return new Backlog(first, count, restored, lastId, gap);
+            }
+            // A backup has gaps of its own.
+            gap |= !isRestored && version.id() != lastId + 1;
+            lastId = version.id();
+            restored += isRestored ? 1 : 0;
+            if (wanted) {
+                if (first.size() < ChatText.LINES_MAX) {
+                    first.add(version);
+                }
+                if (++count == countMax) {
+                    return new Backlog(first, count, restored, lastId, gap);
+                }
+            }
+        }
+        return new Backlog(first, count, restored, history.lastId(), gap || lastId < history.lastId());
+    }
+
+    /**
+     * A restored version is older than its place in the history allows. So is a change through a member whose clock is
+     * slow, but only a restore or an import also makes the history's complete record begin after it.
+     */
+    private static boolean isRestored(ConfigVersion version, ConfigHistory history, Cursor cursor) {
+        return version.atMillis() < cursor.sinceMillis() - DATED_EARLY_MAX
+                && version.atMillis() < history.marks().sinceMillis();
+    }
+
+    private static boolean wants(Target target, ConfigKey key) {
+        return target.wants(Target.Events.CONFIG, key.namespace(), key.group(), key.dataId())
+                && !Dubbo.isGenerated(key.group(), key.dataId());
+    }
+}

@@ -1,0 +1,119 @@
+package io.registry.server.notify;
+
+import io.registry.server.core.event.Failures;
+import io.registry.server.core.member.Problem;
+import io.registry.server.core.member.Reason;
+import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.outage.Outages;
+import io.registry.server.diagnostics.ClusterProblems;
+import io.registry.server.diagnostics.OutageProblems;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for the problems that are worth a message. The leader looks at the whole cluster. Without a majority nobody
+ * leads, so each member also looks for that problem of its own.
+ */
+final class ProblemPolls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemPolls.class);
+
+    private static final Duration INTERVAL_MAX = Duration.ofSeconds(10);
+    private static final int POLLS_MIN = 3;
+
+    /** These are sent although they are not critical. */
+    private static final Set<Problem.Kind> WARNINGS =
+            Set.of(Problem.Kind.MEMBER_DOWN, Problem.Kind.BACKUP, Problem.Kind.CERTIFICATE);
+
+    private final NotifyConfig config;
+    private final Outages outages;
+    private final ClusterProblems problems;
+    private final Executor thread;
+    private final Duration interval;
+    private final Sightings ofLeader;
+    private final Sightings ofMember;
+    private boolean asking;
+
+    ProblemPolls(NotifyConfig config, Outages outages, ClusterProblems problems, Executor thread) {
+        this.config = config;
+        this.outages = outages;
+        this.problems = problems;
+        this.thread = thread;
+        Duration part = Duration.ofMillis(config.problemAfter().toMillis() / POLLS_MIN + 1);
+        this.interval = part.compareTo(INTERVAL_MAX) < 0 ? part : INTERVAL_MAX;
+        this.ofLeader = new Sightings(config.problemAfter(), interval);
+        this.ofMember = new Sightings(config.problemAfter(), interval);
+    }
+
+    Duration interval() {
+        return interval;
+    }
+
+    Sightings ofLeader() {
+        return ofLeader;
+    }
+
+    Sightings ofMember() {
+        return ofMember;
+    }
+
+    void poll(boolean leads) {
+        ofMember.add(lostMajority());
+        if (!leads) {
+            ofLeader.clear();
+        } else if (!asking) {
+            CompletionStage<List<ClusterProblems.Report>> asked = config.anyWants(Target.Events.CLUSTER)
+                    ? problems.everywhere()
+                    : CompletableFuture.completedFuture(List.of());
+            asking = true;
+            var unused = asked.whenComplete((reports, failure) -> thread.execute(() -> {
+                asking = false;
+                if (failure == null) {
+                    ofLeader.add(findings(reports));
+                } else {
+                    LOG.warn("failed to collect the problems for notifications, will retry", Failures.cause(failure));
+                }
+            }));
+        }
+    }
+
+    /** If only the Raft ports are cut, the members hear each other and still have no leader. */
+    private List<Incident.Finding> lostMajority() {
+        return problems.here().stream()
+                .filter(problem -> problem.kind() == Problem.Kind.NO_MAJORITY
+                        || problem.reason().equals(Reason.NO_LEADER.externalName()))
+                .limit(1)
+                .map(problem -> Incident.Finding.of(
+                        Problem.Kind.NO_MAJORITY, List.of(problem.subject()), problem, problem.text()))
+                .toList();
+    }
+
+    /** Takes services from the outages: the list of problems is cut off, which would look like recoveries. */
+    private List<Incident.Finding> findings(List<ClusterProblems.Report> reports) {
+        List<Incident.Finding> found = new ArrayList<>();
+        reports.stream()
+                .map(ClusterProblems.Report::problem)
+                .filter(ProblemPolls::isOfCluster)
+                .forEach(problem -> found.add(Incident.Finding.of(problem)));
+        if (config.anyWants(Target.Events.SERVICES)) {
+            outages.current().values().stream()
+                    // A member of an earlier version reports these too.
+                    .filter(outage -> !Dubbo.isConsumerRecord(outage.service()))
+                    .forEach(outage -> found.add(Incident.Finding.of(OutageProblems.of(outage), outage.service())));
+        }
+        return found;
+    }
+
+    private static boolean isOfCluster(Problem problem) {
+        return problem.kind() != Problem.Kind.SERVICE_DOWN
+                && problem.kind() != Problem.Kind.NO_MAJORITY
+                && (problem.severity() == Problem.Severity.CRITICAL || WARNINGS.contains(problem.kind()));
+    }
+}

@@ -1,0 +1,124 @@
+package io.registry.server.notify;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.registry.server.http.RecordJson;
+import io.registry.server.remote.BoundedBody;
+import io.registry.server.remote.Reasons;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Calls a target, and judges its response. It follows no redirect, and bounds the time and size of a response.
+ *
+ * <p><b>Threading</b>: the thread of the target's calls, which it blocks.
+ */
+final class Receiver {
+
+    /** For the headers, and again for the body. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private static final int RESPONSE_KB_MAX = 64;
+
+    /** The codes by which DingTalk, WeCom and Feishu refuse a text for its words or its size. */
+    private static final Set<Integer> CONTENT_REFUSED = Set.of(430101, 430102, 430103, 430104, 460101, 40058, 9499);
+
+    private final Format format;
+    private final Requests requests;
+    private final LongSupplier wallMillis;
+    private @Nullable HttpClient http;
+
+    Receiver(Target target, String cluster, LongSupplier wallMillis) {
+        this.format = target.format();
+        this.requests = new Requests(target, cluster);
+        this.wallMillis = wallMillis;
+    }
+
+    /** Returns nothing if the receiver has accepted the message. */
+    Optional<Failure> send(Message message, boolean countsOnly) {
+        HttpRequest request = requests.of(message, countsOnly, wallMillis.getAsLong())
+                .timeout(TIMEOUT)
+                .build();
+        BoundedBody body = new BoundedBody(RESPONSE_KB_MAX << 10, TIMEOUT);
+        try {
+            return judge(http().send(request, head -> body));
+        } catch (IOException | IllegalArgumentException e) {
+            Throwable failure = body.failureOr(e);
+            return Optional.of(new Failure(
+                    failure instanceof BoundedBody.TooLong
+                            ? "a response of more than " + RESPONSE_KB_MAX + " KB"
+                            : Reasons.withoutAddress(failure)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of(new Failure("the server is stopping"));
+        }
+    }
+
+    /** Built at the first call, which most members never make. */
+    private HttpClient http() {
+        if (http == null) {
+            http = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(TIMEOUT)
+                    .build();
+        }
+        return http;
+    }
+
+    private Optional<Failure> judge(HttpResponse<byte[]> response) {
+        Duration wait = retryAfter(response.headers().firstValue("Retry-After").orElse("0"));
+        String status = "status " + response.statusCode();
+        boolean success = response.statusCode() / 100 == 2;
+        if (format == Format.JSON || format == Format.SLACK) {
+            boolean accepted = success
+                    && (format == Format.JSON
+                            || new String(response.body(), UTF_8).strip().equals("ok"));
+            return accepted
+                    ? Optional.empty()
+                    : Optional.of(new Failure(success ? status + " without the answer ok" : status, wait, false));
+        }
+        // These robots also refuse with status 200, and a proxy may answer for them.
+        String field = format == Format.FEISHU ? "code" : "errcode";
+        Integer code = number(response.body(), field);
+        if (code == null) {
+            return Optional.of(new Failure(success ? status + " without the field " + field : status, wait, false));
+        }
+        return success && code == 0
+                ? Optional.empty()
+                : Optional.of(new Failure(status + ", " + field + " " + code, wait, CONTENT_REFUSED.contains(code)));
+    }
+
+    private static @Nullable Integer number(byte[] body, String field) {
+        try {
+            JsonNode value = RecordJson.MAPPER.readTree(body).path(field);
+            return value.isInt() ? value.intValue() : null;
+        } catch (JacksonException notJson) {
+            return null;
+        }
+    }
+
+    /** The header has seconds or a date. Anything else asks for no wait. */
+    private Duration retryAfter(String header) {
+        if (header.matches("\\d{1,15}")) {
+            return Duration.ofSeconds(Long.parseLong(header));
+        }
+        try {
+            Instant until = DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
+            return Duration.between(Instant.ofEpochMilli(wallMillis.getAsLong()), until);
+        } catch (DateTimeParseException malformed) {
+            return Duration.ZERO;
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.registry.server.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.member.Reason;
+import io.registry.server.http.RecordJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** When problems start and end, with the default times. A poll stands for 10 s. */
+class AnnouncedTest {
+
+    private static final String MEMBER = "10.0.0.3:8848";
+    private static final Incident.Finding ORDERS = Samples.outage("orders");
+    private static final Incident.Finding DOWN = Incident.Finding.of(Reason.UNREACHABLE.warning(MEMBER));
+    private static final Incident.Finding CERTIFICATE =
+            Incident.Finding.of(Reason.CERTIFICATE_ENDS.warning(MEMBER, Map.of("endsMillis", 0)));
+
+    private final Sightings sightings = new Sightings(Duration.ofMinutes(1), Duration.ofSeconds(10));
+    private Announced announced = new Announced(Samples.target(Format.JSON, ""), List.of(), 64 << 10);
+
+    @Test
+    void aProblemStartsAfterAMinuteAndEndsAfterAMinuteWithout() {
+        assertThat(poll(6, ORDERS)).isEmpty();
+        assertThat(poll(1)).isEmpty();
+        assertThat(poll(6, ORDERS)).isEmpty();
+        assertThat(poll(1, ORDERS)).containsExactly(new Notice.Started(ORDERS));
+        assertThat(poll(6)).isEmpty();
+        assertThat(poll(20, ORDERS)).isEmpty();
+        assertThat(poll(6)).isEmpty();
+        assertThat(poll(1)).containsExactly(new Notice.Ended(ORDERS.incident()));
+        assertThat(poll(20)).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderNeitherRepeatsNorEndsAProblemAtOnce() {
+        assertThat(poll(7, ORDERS)).hasSize(1);
+
+        sightings.clear();
+
+        assertThat(poll(6)).isEmpty();
+        assertThat(poll(20, ORDERS)).isEmpty();
+    }
+
+    @Test
+    void aMemberHasFiveMinutesAndItsProblemsDoNotEndWhileItIsDown() {
+        assertThat(poll(7, CERTIFICATE)).containsExactly(new Notice.Started(CERTIFICATE));
+        assertThat(poll(30, DOWN)).isEmpty();
+        assertThat(poll(1, DOWN)).containsExactly(new Notice.Started(DOWN));
+        assertThat(poll(20, CERTIFICATE)).containsExactly(new Notice.Ended(DOWN.incident()));
+    }
+
+    @Test
+    void servicesWithLongNamesStayWithinTheBoundAndLeaveRoomForTheCluster() {
+        List<Incident.Finding> found = new ArrayList<>(IntStream.range(0, 150)
+                .mapToObj(i -> Samples.outage(i + "é".repeat(500)))
+                .toList());
+        List<Notice> started = poll(7, found.toArray(Incident.Finding[]::new));
+        assertThat(((Notice.Started) started.get(0)).finding().text()).endsWith(": " + (151 - started.size()) + ".");
+
+        found.add(CERTIFICATE);
+        assertThat(poll(7, found.toArray(Incident.Finding[]::new))).containsExactly(new Notice.Started(CERTIFICATE));
+        assertThat(RecordJson.bytes(announced.incidents()).length).isLessThan(64 << 10);
+
+        assertThat(poll(6)).isEmpty();
+        assertThat(poll(1)).hasSize(started.size() + 1);
+        assertThat(announced.incidents()).isEmpty();
+    }
+
+    /** Returns what the target is sent during these polls. */
+    private List<Notice> poll(int times, Incident.Finding... found) {
+        List<Notice> sent = new ArrayList<>();
+        for (int i = 0; i < times; i++) {
+            sightings.add(List.of(found));
+            List<Notice> notices = announced.differences(sightings);
+            announced = announced.after(notices);
+            sent.addAll(notices);
+        }
+        return sent;
+    }
+}

@@ -1,0 +1,60 @@
+package io.registry.server.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.model.config.ConfigHistory;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.WriteContext;
+import org.junit.jupiter.api.Test;
+
+/** Which versions of the history are news. */
+class BacklogTest {
+
+    private static final long NOW = 1_700_000_000_000L;
+    private static final long HOUR = 3_600_000;
+    private static final Target TARGET = Samples.target(Format.JSON, "");
+
+    @Test
+    void restoredVersionsAreNeitherChangesNorGaps() {
+        ConfigHistory restored = ConfigHistory.EMPTY
+                .plus(Samples.version(9, "old", NOW - HOUR, ""))
+                .plus(Samples.version(4, "older", NOW - 24 * HOUR, ""));
+
+        Backlog backlog = read(changed(restored, "new", NOW), 0);
+
+        assertThat(backlog.first()).map(ConfigVersion::id).containsExactly(10L);
+        assertThat(backlog.restored()).isEqualTo(2);
+        assertThat(backlog.afterGap()).isFalse();
+    }
+
+    @Test
+    void aChangeThroughAMemberWithASlowClockIsSent() {
+        ConfigHistory history = changed(changed(ConfigHistory.EMPTY, "first", NOW - 24 * HOUR), "slow", NOW - HOUR);
+
+        assertThat(read(history, 1).first()).map(ConfigVersion::id).containsExactly(2L);
+    }
+
+    @Test
+    void aDroppedVersionIsAGapUnlessItWasSent() {
+        ConfigHistory both = changed(changed(ConfigHistory.EMPTY, "a", NOW), "b", NOW);
+
+        assertThat(read(both, 0).afterGap()).isFalse();
+        assertThat(read(both.without(key("a")), 0).afterGap()).isTrue();
+        assertThat(read(both.without(key("b")), 0).afterGap()).isTrue();
+        assertThat(read(both.without(key("a")), 1).afterGap()).isFalse();
+    }
+
+    private static Backlog read(ConfigHistory history, long lastId) {
+        return Backlog.read(history, Cursor.startingAt(lastId, NOW), TARGET, Integer.MAX_VALUE);
+    }
+
+    private static ConfigHistory changed(ConfigHistory history, String dataId, long atMillis) {
+        WriteContext context = new WriteContext("alice", "10.0.0.7", atMillis, 1, 30, Long.MAX_VALUE);
+        return history.recorded(key(dataId), ConfigVersion.Change.CREATED, Samples.ENTRY, null, atMillis, context, 1);
+    }
+
+    private static ConfigKey key(String dataId) {
+        return new ConfigKey("public", "G", dataId);
+    }
+}

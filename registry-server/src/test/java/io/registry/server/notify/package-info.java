@@ -1,0 +1,4 @@
+@NullMarked
+package io.registry.server.notify;
+
+import org.jspecify.annotations.NullMarked;
