@@ -49,6 +49,9 @@ import picocli.CommandLine.Spec;
             "                 one sample of its latency. CPU and pushes count until the pushes have ended.",
             "  memory         Idle CPU, heap and resident memory with the estate connected. It forces a",
             "                 full collection in the server, through jcmd.",
+            "  dubbo          Processes make the calls of Dubbo 3.3 for many interfaces; later each is",
+            "                 replaced by a new one. It has no warm-up, and ends with a full collection. A",
+            "                 failed call is counted and repeated; its tenth failure ends the run.",
             "",
             "CPU and memory are sums over the members, and include the collectors. CPU per call leaves out the",
             "JIT compilers, on Linux. Calls per second and latencies include the benchmark's own work. A p99 of",
@@ -57,7 +60,7 @@ import picocli.CommandLine.Spec;
             "Each connection needs a file descriptor (ulimit -n), and each member's connections need a local",
             "port each. On Linux's loopback, every 5,000 applications have a source address of their own.",
             "",
-            "Instances have 127.x addresses, and all names begin with \"bench\". Instances and configuration",
+            "Instances have 127.x addresses, and all names contain \"bench\". Instances and configuration",
             "entries are removed at the end; the server expires the empty services.",
             "",
             "Exit code: 0 if all results were right; 1 after a wrong result, a failed call or a lost",
@@ -223,6 +226,11 @@ public final class Benchmark implements Callable<Integer> {
                 EstateRun.measure(target, options);
             }
         }
+        if (options.runs(Scenario.DUBBO)) {
+            for (Target target : targets) {
+                DubboRun.measure(target, options);
+            }
+        }
     }
 
     private void runCalls(List<Target> servers) throws InterruptedException, IOException {
@@ -291,7 +299,7 @@ public final class Benchmark implements Callable<Integer> {
                 && system.getMaxFileDescriptorCount() < connections + SPARE_FILES) {
             throw new IllegalArgumentException("limit of open files: " + system.getMaxFileDescriptorCount()
                     + " (expected: at least " + (connections + SPARE_FILES)
-                    + "; raise ulimit -n or --processes, or lower --apps or --listeners)");
+                    + "; raise ulimit -n or --processes, or lower --apps, --listeners or --dubbo-apps)");
         }
     }
 

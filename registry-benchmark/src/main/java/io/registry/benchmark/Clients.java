@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /**
  * The connections of one scenario to one server, and the ways to wait for them. Each wait ends at the timeout, or as
@@ -52,6 +53,7 @@ final class Clients implements AutoCloseable {
         Queue<Connection> all = connections;
         this.healthChecks = target.network().every(HEALTH_INTERVAL, () -> {
             long now = System.nanoTime();
+            all.removeIf(Connection::isClosed);
             all.forEach(connection -> connection.checkHealthIfSilent(now));
         });
     }
@@ -62,31 +64,33 @@ final class Clients implements AutoCloseable {
 
     /** @param client any number, which chooses the member round robin */
     CompletableFuture<Connection> connect(int client, Consumer<Envelope> onPush) {
-        return connect(client, "", target.server().clients().token(), onPush);
+        return connect(client, module, "", target.server().clients().token(), onPush);
     }
 
-    /** The same for an application, which may name its zone and may have to log in first. */
-    CompletableFuture<Connection> connectApplication(int client, String zone, Consumer<Envelope> onPush) {
+    /** The same for an application, which names its module, may name its zone, and may have to log in first. */
+    CompletableFuture<Connection> connectApplication(
+            int client, String ownModule, String zone, Consumer<Envelope> onPush) {
         ClientSettings settings = target.server().clients();
         if (settings.applicationLogin().isEmpty()) {
-            return connect(client, zone, settings.token(), onPush);
+            return connect(client, ownModule, zone, settings.token(), onPush);
         }
         Executor threads = target.network().loginThreads();
         return CompletableFuture.supplyAsync(
                         () -> new HttpApi(target.server(), threads, target.timeout())
                                 .logIn(client, settings.applicationLogin()),
                         threads)
-                .thenCompose(token -> connect(client, zone, token, onPush));
+                .thenCompose(token -> connect(client, ownModule, zone, token, onPush));
     }
 
-    private CompletableFuture<Connection> connect(int client, String zone, String token, Consumer<Envelope> onPush) {
+    private CompletableFuture<Connection> connect(
+            int client, String ownModule, String zone, String token, Consumer<Envelope> onPush) {
         Connection connection =
                 new Connection(target.network().channel(target.server(), client, wire), token, onPush, this::fail);
         connections.add(connection);
         if (closed) {
             connection.close();
         }
-        return connection.open(Requests.setup(module, zone));
+        return connection.open(Requests.setup(ownModule, zone));
     }
 
     /** Opens connections that expect no pushes, round robin over the members. */
@@ -120,26 +124,34 @@ final class Clients implements AutoCloseable {
 
     /** Makes the calls numbered from 0, each as soon as an earlier one has made room. */
     void run(int count, int inFlight, IntFunction<CompletableFuture<?>> call) throws InterruptedException {
+        run(count, inFlight, call, () -> 0);
+    }
+
+    /** The same for calls of many steps. The timeout begins anew whenever the number of steps taken has grown. */
+    void run(int count, int inFlight, IntFunction<CompletableFuture<?>> call, LongSupplier steps)
+            throws InterruptedException {
         AtomicInteger next = new AtomicInteger();
         CountDownLatch open = new CountDownLatch(count);
         try {
             for (int i = 0; i < inFlight; i++) {
                 callNext(next, count, call, open);
             }
-            long openBefore = count;
+            long progressBefore = 0;
             long advancedAt = System.nanoTime();
             long shownAt = advancedAt;
             while (!open.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 throwIfFailed();
                 long now = System.nanoTime();
-                if (open.getCount() < openBefore) {
-                    openBefore = open.getCount();
+                long done = count - open.getCount();
+                long progress = done + steps.getAsLong();
+                if (progress > progressBefore) {
+                    progressBefore = progress;
                     advancedAt = now;
                 }
                 throwIfLate(advancedAt, "no response");
                 if (now - shownAt > PROGRESS_NANOS) {
                     shownAt = now;
-                    target.show("  " + (count - openBefore) + " of " + count);
+                    target.show("  " + done + " of " + count);
                 }
             }
             throwIfFailed();

@@ -54,13 +54,21 @@ final class Connection {
     /** Fails unless the response reports success. */
     CompletableFuture<Envelope> call(OutboundEnvelope request) {
         return exchange(request).thenApply(response -> {
-            if (!SUCCESS.isIn(response)) {
-                int shown = Math.min(response.length(), SHOWN_BYTES_MAX);
-                throw new BenchmarkException(request.type() + " was rejected: "
-                        + new String(response.array(), response.offset(), shown, UTF_8));
+            if (!isSuccess(response)) {
+                throw rejection(request, response);
             }
             return response;
         });
+    }
+
+    static boolean isSuccess(Envelope response) {
+        return SUCCESS.isIn(response);
+    }
+
+    static BenchmarkException rejection(OutboundEnvelope request, Envelope response) {
+        int shown = Math.min(response.length(), SHOWN_BYTES_MAX);
+        return new BenchmarkException(
+                request.type() + " was rejected: " + new String(response.array(), response.offset(), shown, UTF_8));
     }
 
     /** Completes with any response, even one that reports an error. */
@@ -101,6 +109,10 @@ final class Connection {
                 }
             });
         }
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     void close() {

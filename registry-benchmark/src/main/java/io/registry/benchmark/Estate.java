@@ -205,7 +205,7 @@ final class Estate implements AutoCloseable {
 
         CompletableFuture<?> start() {
             String zone = shape.nearby() ? "z" + shape.zone(app) : Requests.ZONE;
-            return clients.connectApplication(app, shape.nearby() ? zone : "", this::onPush)
+            return clients.connectApplication(app, "naming", shape.nearby() ? zone : "", this::onPush)
                     .thenCompose(opened -> {
                         connection.complete(opened);
                         CompletableFuture<?> steps = connection;

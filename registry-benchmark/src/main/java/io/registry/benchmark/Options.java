@@ -2,6 +2,7 @@ package io.registry.benchmark;
 
 import static io.registry.benchmark.Scenario.CALLS;
 import static io.registry.benchmark.Scenario.CONFIGURATION;
+import static io.registry.benchmark.Scenario.DUBBO;
 import static io.registry.benchmark.Scenario.ESTATE;
 import static io.registry.benchmark.Scenario.MEMORY;
 import static io.registry.benchmark.Scenario.PUSH;
@@ -25,7 +26,7 @@ final class Options {
             names = "--scenarios",
             split = ",",
             paramLabel = "NAME",
-            description = "any of ${COMPLETION-CANDIDATES} (default: all)")
+            description = "any of ${COMPLETION-CANDIDATES} (default: all but dubbo)")
     private List<Scenario> scenarios = new ArrayList<>();
 
     @Option(
@@ -124,11 +125,35 @@ final class Options {
     @Option(names = "--redeploy-seconds", paramLabel = "N", description = "time in which they are replaced" + DEFAULT)
     int redeploySeconds = 20;
 
-    @Option(names = "--redeployments", paramLabel = "N", description = "times that they are replaced" + DEFAULT)
+    @Option(
+            names = "--redeployments",
+            paramLabel = "N",
+            description = "times that they, or all of Dubbo's processes, are replaced" + DEFAULT)
     int redeployments = 1;
 
     @Option(names = "--idle-seconds", paramLabel = "N", description = "time over which idle CPU is read" + DEFAULT)
     int idleSeconds = 10;
+
+    @Option(names = "--dubbo-apps", paramLabel = "N", description = "applications on Dubbo" + DEFAULT)
+    private int dubboApps = 40;
+
+    @Option(names = "--dubbo-replicas", paramLabel = "N", description = "processes of each" + DEFAULT)
+    private int dubboReplicas = 5;
+
+    @Option(
+            names = "--dubbo-interfaces",
+            paramLabel = "N",
+            description = "interfaces that each exports, besides one that it shares with three others" + DEFAULT)
+    private int dubboInterfaces = 30;
+
+    @Option(
+            names = "--dubbo-references",
+            paramLabel = "N",
+            description = "interfaces of up to four others that each calls" + DEFAULT)
+    private int dubboReferences = 20;
+
+    @Option(names = "--dubbo-starting", paramLabel = "N", description = "processes that start at once" + DEFAULT)
+    int dubboStarting = 40;
 
     @Option(
             names = "--timeout-seconds",
@@ -147,7 +172,7 @@ final class Options {
         List<Scenario> all = List.of(Scenario.values());
         List<Scenario> estates = warmsUpEstate() ? List.of(PUSH, ESTATE, MEMORY) : List.of(ESTATE, MEMORY);
         for (Rule rule : List.of(
-                new Rule("--warm-up", warmUp, 0, 1000, all),
+                new Rule("--warm-up", warmUp, 0, 1000, List.of(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY)),
                 new Rule("--warm-up-seconds", warmUpSeconds, 0, 3600, List.of(CALLS, CONFIGURATION)),
                 new Rule("--rounds", rounds, 1, 1000, List.of(CALLS, CONFIGURATION)),
                 new Rule("--calls", calls, 20, 100_000, List.of(CALLS, CONFIGURATION)),
@@ -163,8 +188,18 @@ final class Options {
                 new Rule("--probes", probes, 0, 1000, List.of(ESTATE)),
                 new Rule("--redeploy-percent", redeployPercent, 1, 100, List.of(ESTATE)),
                 new Rule("--redeploy-seconds", redeploySeconds, 0, 3600, List.of(ESTATE)),
-                new Rule("--redeployments", redeployments, 0, 1000, List.of(ESTATE)),
+                new Rule("--redeployments", redeployments, 0, 1000, List.of(ESTATE, DUBBO)),
                 new Rule("--idle-seconds", idleSeconds, 1, 3600, List.of(MEMORY)),
+                new Rule("--dubbo-apps", dubboApps, 2, 10_000, List.of(DUBBO)),
+                new Rule("--dubbo-replicas", dubboReplicas, 1, 100, List.of(DUBBO)),
+                new Rule("--dubbo-interfaces", dubboInterfaces, 1, 1000, List.of(DUBBO)),
+                new Rule(
+                        "--dubbo-references",
+                        dubboReferences,
+                        0,
+                        DubboShape.calledApps(dubboApps) * dubboInterfaces,
+                        List.of(DUBBO)),
+                new Rule("--dubbo-starting", dubboStarting, 1, 1000, List.of(DUBBO)),
                 new Rule("--timeout-seconds", timeoutSeconds, 1, 3600, all))) {
             String shown = rule.option() + ": " + rule.value();
             if (rule.value() < rule.min() || rule.value() > rule.max()) {
@@ -180,8 +215,9 @@ final class Options {
                 throw new IllegalArgumentException(option + " (expected: only with the scenario calls)");
             }
         }
-        if (given.test("--login-each") && !runs(ESTATE, MEMORY)) {
-            throw new IllegalArgumentException("--login-each (expected: only with the scenario estate or memory)");
+        if (given.test("--login-each") && !runs(ESTATE, MEMORY, DUBBO)) {
+            throw new IllegalArgumentException(
+                    "--login-each (expected: only with the scenario estate, memory or dubbo)");
         }
         if (!nearby.isEmpty() && (!runs(ESTATE) || probes > 0 || processes > 1)) {
             throw new IllegalArgumentException(
@@ -202,7 +238,7 @@ final class Options {
 
     /** Returns whether any of the scenarios is chosen. */
     boolean runs(Scenario... any) {
-        return scenarios.isEmpty() || Arrays.stream(any).anyMatch(scenarios::contains);
+        return Arrays.stream(any).anyMatch(each -> scenarios.isEmpty() ? each != DUBBO : scenarios.contains(each));
     }
 
     boolean warmsUpEstate() {
@@ -221,6 +257,10 @@ final class Options {
         return new Estate.Shape(warmUpApps(), services, follows, instances, nearby.contains(server.name()));
     }
 
+    DubboShape dubboShape(String prefix) {
+        return new DubboShape(prefix, dubboApps, dubboReplicas, dubboInterfaces, dubboReferences);
+    }
+
     int redeployed() {
         return Math.max(1, apps * redeployPercent / 100);
     }
@@ -230,12 +270,17 @@ final class Options {
         int share = apps / processes;
         int estate = runs(ESTATE) ? share + 2 * probes + Math.min(redeployed(), starting) : runs(MEMORY) ? share : 0;
         int rounds = Math.max(runs(CONFIGURATION) ? listeners : 0, runs(CALLS, PUSH) ? 100 : 0);
-        return Math.max(Math.max(estate, rounds * servers), warmsUpEstate() ? warmUpApps() / processes : 0);
+        int dubbo = runs(DUBBO) ? DubboProcess.CONNECTIONS * (dubboApps * dubboReplicas + dubboStarting) : 0;
+        int warmUpEstate = warmsUpEstate() ? warmUpApps() / processes : 0;
+        return Math.max(Math.max(estate, rounds * servers), Math.max(warmUpEstate, dubbo));
     }
 
     /** Returns the sizes that the chosen scenarios use. */
     String describe() {
-        List<String> parts = new ArrayList<>(List.of("warm-up rounds: " + warmUp));
+        List<String> parts = new ArrayList<>();
+        if (runs(CALLS, PUSH, CONFIGURATION, ESTATE, MEMORY)) {
+            parts.add("warm-up rounds: " + warmUp);
+        }
         if (runs(CALLS, CONFIGURATION)) {
             if (warmUp > 0) {
                 parts.add("more until the cost per call settles, within " + warmUpSeconds + " s");
@@ -255,6 +300,11 @@ final class Options {
             parts.add("redeployment: " + redeployed() + " applications in " + redeploySeconds + " s"
                     + (redeployments != 1 ? ", " + redeployments + " times" : ""));
             parts.add("probes: " + probes + " additions and removals in each phase");
+        }
+        if (runs(DUBBO)) {
+            parts.add("Dubbo: " + dubboApps * dubboReplicas + " processes of " + dubboApps + " applications, "
+                    + dubboApps * dubboInterfaces + " interfaces, " + dubboReferences + " references each, "
+                    + dubboStarting + " starting at once, redeployments: " + redeployments);
         }
         return String.join("; ", parts);
     }

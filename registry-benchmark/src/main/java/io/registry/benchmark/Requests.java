@@ -119,13 +119,18 @@ final class Requests {
     }
 
     private static String instance(int instance, String zone) {
+        return instanceWith(instance, metadata(zone));
+    }
+
+    /** @param metadata a JSON object */
+    static String instanceWith(int instance, String metadata) {
         return "{\"ip\":\"" + InstanceList.address(instance) + "\",\"port\":" + PORT
                 + ",\"weight\":1.0,\"healthy\":true,\"enabled\":true,\"ephemeral\":true,\"clusterName\":\"DEFAULT\","
-                + "\"metadata\":" + metadata(zone)
+                + "\"metadata\":" + metadata
                 + ",\"instanceHeartBeatInterval\":5000,\"instanceHeartBeatTimeOut\":15000,\"ipDeleteTimeout\":30000}";
     }
 
-    private static OutboundEnvelope naming(String type, String service, String properties) {
+    static OutboundEnvelope naming(String type, String service, String properties) {
         return request(
                 type,
                 "naming",

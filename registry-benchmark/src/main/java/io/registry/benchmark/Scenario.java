@@ -8,7 +8,9 @@ enum Scenario {
     PUSH,
     CONFIGURATION,
     ESTATE,
-    MEMORY;
+    MEMORY,
+    /** Runs only when it is named. */
+    DUBBO;
 
     @Override
     public String toString() {

@@ -14,10 +14,13 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads CPU time and memory, summed over a server's members. What cannot be read is NaN, and a note says why. */
+/** Reads CPU time, memory and disk writes, summed over a server's members. What cannot be read is NaN, and a note says why. */
 final class ServerProcesses {
 
     private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
+    private static final Pattern DIRTIED = Pattern.compile("(?m)^write_bytes: (\\d+)");
+    private static final Pattern PAGED_OUT = Pattern.compile("(?m)^pgpgout (\\d+)");
+    private static final Path VM_STATISTICS = Path.of("/proc/vmstat");
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
 
     private final List<ProcessHandle> processes;
@@ -80,13 +83,34 @@ final class ServerProcesses {
     }
 
     double residentBytes() {
+        return 1024 * sumFromProc("status", RESIDENT, "resident memory");
+    }
+
+    /**
+     * Returns the bytes that Linux has charged as written so far. Each change of a clean page counts for the whole page, which
+     * in newer kernels can be far larger than the blocks that then go to the disk.
+     */
+    double dirtiedBytes() {
+        return sumFromProc("io", DIRTIED, "dirtied pages");
+    }
+
+    /** Returns the bytes that their machine has sent to its disks so far, for any process and for the file systems' journals. */
+    double machineWrittenBytes() {
+        try {
+            return processes.isEmpty() ? Double.NaN : 1024.0 * number(PAGED_OUT, Files.readString(VM_STATISTICS));
+        } catch (IOException e) {
+            return unknown("no bytes written to disk, since " + VM_STATISTICS + " does not give them");
+        }
+    }
+
+    private double sumFromProc(String name, Pattern pattern, String figure) {
         double sum = processes.isEmpty() ? Double.NaN : 0;
         for (ProcessHandle process : processes) {
-            Path status = Path.of("/proc/" + process.pid() + "/status");
+            Path file = Path.of("/proc/" + process.pid() + "/" + name);
             try {
-                sum += 1024.0 * number(RESIDENT, Files.readString(status));
+                sum += (double) number(pattern, Files.readString(file));
             } catch (IOException e) {
-                return unknown("no resident memory, since " + status + " does not give it");
+                return unknown("no " + figure + ", since " + file + " does not give it");
             }
         }
         return sum;

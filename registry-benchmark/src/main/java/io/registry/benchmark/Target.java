@@ -50,6 +50,21 @@ record Target(
         }
     }
 
+    /**
+     * A failure here becomes a note, so that it neither hides an earlier one nor spares the other servers.
+     *
+     * @param names the beginning of the names that the work removes
+     */
+    void cleanUp(String names, Work work) throws InterruptedException {
+        try {
+            work.run();
+        } catch (BenchmarkException e) {
+            String note = "what is named " + names + "* may remain, since " + e.getMessage();
+            show(note);
+            table.note(server.name(), note);
+        }
+    }
+
     /** Gives the server a few seconds for deferred work, which would otherwise disturb the next measurement. */
     void letSettle() throws InterruptedException {
         long deadline = System.nanoTime() + QUIET_WITHIN.toNanos();

@@ -51,7 +51,7 @@ interface Trial {
             trials.forEach(Trial::finish);
         } finally {
             for (int i = 0; i < trials.size(); i++) {
-                cleanUp(targets.get(i), trials.get(i));
+                targets.get(i).cleanUp(targets.get(i).prefix(), trials.get(i)::cleanUp);
             }
         }
     }
@@ -82,17 +82,6 @@ interface Trial {
                     }
                 }
             }
-        }
-    }
-
-    /** A failure here becomes a note, so that it neither hides an earlier one nor spares the other servers. */
-    private static void cleanUp(Target target, Trial trial) throws InterruptedException {
-        try {
-            trial.cleanUp();
-        } catch (BenchmarkException e) {
-            String note = "what is named " + target.prefix() + "* may remain, since " + e.getMessage();
-            target.show(note);
-            target.table().note(target.server().name(), note);
         }
     }
 }

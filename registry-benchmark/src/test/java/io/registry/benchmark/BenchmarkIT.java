@@ -25,34 +25,18 @@ import org.junit.jupiter.api.io.TempDir;
 class BenchmarkIT {
 
     private static final String PASSWORD = "pass:word&=,1";
-    private static final String JAVA_AND_SIZES = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
-            + " -jar target/registry-benchmark.jar --warm-up 1 --rounds 1 --calls 40 --changes 1 --listeners 3"
+    private static final String SIZES = "--warm-up 1 --rounds 1 --calls 40 --changes 1 --listeners 3"
             + " --apps 12 --services 3 --follows 3 --instances 2 --starting 1 --probes 2 --redeploy-percent 25"
-            + " --redeploy-seconds 0 --redeployments 2 --idle-seconds 1 --warm-up-seconds 0 --floor --processes 2"
-            + " --login-each ours --login ours=nacos:" + PASSWORD;
+            + " --redeploy-seconds 0 --redeployments 2 --idle-seconds 1 --warm-up-seconds 0 --floor --processes 2";
 
     @Test
-    void everyScenarioGivesFiguresAndRemovesItsEntries(@TempDir Path directory) throws Exception {
-        try (Registry registry =
-                Registry.started("--registry.access.mode=required", "--registry.access.admin-password=" + PASSWORD)) {
-            Path out = directory.resolve("out");
-            Path err = directory.resolve("err");
-            String arguments = JAVA_AND_SIZES + " --pids ours=" + registry.pid() + " ours=" + registry.serverAddr();
-            ProcessBuilder command = new ProcessBuilder(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.command().addAll(List.of(arguments.split(" ", -1)));
-            Process process = command.redirectOutput(out.toFile())
-                    .redirectError(err.toFile())
-                    .start();
-            try {
-                assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-            } finally {
-                process.destroyForcibly();
-            }
+    void everyDefaultScenarioGivesFiguresAndRemovesItsEntries(@TempDir Path directory) throws Exception {
+        try (Registry registry = started()) {
+            Outcome outcome = run(SIZES, registry, directory);
 
-            assertThat(process.exitValue()).as(Files.readString(err)).isZero();
-            assertThat(Files.readString(err)).contains("ours: Cold start of 12 applications");
-            List<String> lines = Files.readAllLines(out);
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            assertThat(outcome.err()).contains("ours: Cold start of 12 applications");
+            List<String> lines = outcome.out().lines().toList();
             assertThat(lines.get(0)).contains(" cores, JDK ", "12 applications, 24 instances");
             assertThat(lines.subList(4, lines.size() - 6))
                     .hasSize(51)
@@ -61,6 +45,47 @@ class BenchmarkIT {
             assertThat(lines).anyMatch(line -> line.startsWith("ours: the warm-up ran out of time in round 1"));
             assertThat(configurationEntries(registry)).contains("\"totalCount\":0");
         }
+    }
+
+    @Test
+    void dubbosProcessesStartAndAreReplacedWithoutAFailedCall(@TempDir Path directory) throws Exception {
+        try (Registry registry = started()) {
+            Outcome outcome = run(
+                    "--scenarios dubbo --dubbo-apps 3 --dubbo-replicas 2 --dubbo-interfaces 2 --dubbo-references 3"
+                            + " --redeployments 2",
+                    registry,
+                    directory);
+
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            assertThat(outcome.out()).contains("6 processes of 3 applications, 6 interfaces");
+            assertThat(outcome.row("Dubbo")).hasSize(23).allMatch(cell -> cell.matches("\\d[-\\d,. ()]*"));
+            assertThat(outcome.row("Dubbo's cold start: failed calls")).containsExactly("0");
+            assertThat(outcome.row("Dubbo's redeployment: failed calls")).containsExactly("0");
+            assertThat(configurationEntries(registry)).contains("\"totalCount\":0");
+        }
+    }
+
+    private static Registry started() {
+        return Registry.started("--registry.access.mode=required", "--registry.access.admin-password=" + PASSWORD);
+    }
+
+    private static Outcome run(String options, Registry registry, Path directory) throws Exception {
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        String arguments = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar target/registry-benchmark.jar " + options
+                + " --login-each ours --login ours=nacos:" + PASSWORD + " --pids ours=" + registry.pid() + " ours="
+                + registry.serverAddr();
+        ProcessBuilder command = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.command().addAll(List.of(arguments.split(" ", -1)));
+        Process process =
+                command.redirectOutput(out.toFile()).redirectError(err.toFile()).start();
+        try {
+            assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            process.destroyForcibly();
+        }
+        return new Outcome(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 
     private static String configurationEntries(Registry registry) throws IOException {

@@ -26,13 +26,15 @@ class BenchmarkTest {
             --services 5 --follows 6  | --follows: 6 (expected: 0..5)
             --scenarios calls --apps 7 | --apps: 7 (expected: only with a scenario of [estate, memory])
             --starting 9 --start-seconds 5 | --starting: 9 (expected: not with --start-seconds)
+            --dubbo-apps 7            | --dubbo-apps: 7 (expected: only with a scenario of [dubbo])
+            --scenarios dubbo --dubbo-interfaces 2 | --dubbo-references: 20 (expected: 0..8)
             --scenarios all           | --scenarios
             --scenarios push --floor  | --floor (expected: only with the scenario calls)
             --login faulty=secret     | --login: *** (expected: NAME=USER:PASSWORD
             --login faulty=a:b --token faulty=c | --token: *** (expected: NAME=TOKEN
             --no-gzip other           | --no-gzip: other (expected: the name of a server)
             --login-each faulty       | --login-each: faulty (expected: the name of a server that has a --login)
-            --scenarios calls --login-each faulty | --login-each (expected: only with the scenario estate or memory)
+            --scenarios calls --login-each faulty | --login-each (expected: only with the scenario estate, memory or dubbo)
             --tls other=ca.pem        | --tls: other=ca.pem (expected: NAME=FILE with the name of a server, each once)
             --tls faulty=absent.pem   | --tls: absent.pem (expected: a PEM file of certificates)
             --tls faulty=pom.xml      | --tls: pom.xml (expected: a PEM file of certificates)

@@ -37,6 +37,8 @@ class ServerProcessesTest {
 
             assertThat(processes.cpuSeconds()).isNaN();
             assertThat(processes.residentBytes()).isNaN();
+            assertThat(processes.dirtiedBytes()).isNaN();
+            assertThat(processes.machineWrittenBytes()).isNaN();
             assertThat(processes.liveHeapBytes(Duration.ofSeconds(1))).isNaN();
             assertThat(notes).singleElement().asString().contains("no local JVM was found", "--pids");
         }

@@ -1,0 +1,108 @@
+package io.registry.benchmark;
+
+import io.registry.benchmark.DubboRequests.Entry;
+import io.registry.proto.envelope.Envelope;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** What the subscribers and every member must hold while one generation of Dubbo's processes runs. */
+final class DubboChecks {
+
+    /** An entry, and what is wrong with a response to its query, if anything. */
+    private record Stored(Entry entry, Function<Envelope, Optional<String>> problem) {}
+
+    private final List<DubboProcess> processes;
+    private final Map<String, Fingerprint> lists = new LinkedHashMap<>();
+    private final List<Stored> entries = new ArrayList<>();
+
+    DubboChecks(DubboShape shape, List<DubboProcess> processes) {
+        this.processes = processes;
+        Map<String, List<String>> exporters = new LinkedHashMap<>();
+        for (int app = 0; app < shape.apps(); app++) {
+            String application = shape.application(app);
+            List<DubboTexts> replicas = new ArrayList<>();
+            for (int process = app; process < shape.processes(); process += shape.apps()) {
+                replicas.add(processes.get(process).texts());
+            }
+            expectListed(application, replicas);
+            for (String name : shape.exports(app)) {
+                expectListed(DubboShape.providers(name), replicas);
+                exporters.computeIfAbsent(name, unused -> new ArrayList<>()).add(application);
+                entries.add(definition(name, application, replicas));
+            }
+        }
+        exporters.forEach((name, applications) -> entries.add(mapping(name, applications)));
+    }
+
+    private void expectListed(String service, List<DubboTexts> replicas) {
+        for (DubboTexts replica : replicas) {
+            lists.put(service, lists.getOrDefault(service, Fingerprint.EMPTY).with(replica.instance()));
+        }
+    }
+
+    /** The replicas overwrite each other's definitions, so any of them may have been the last. */
+    private static Stored definition(String name, String application, List<DubboTexts> replicas) {
+        Entry entry = Entry.definition(name, application);
+        return new Stored(
+                entry,
+                response -> replicas.stream()
+                                .map(replica -> new Needle("\"content\":\"" + replica.definition(name) + "\""))
+                                .anyMatch(content -> content.isIn(response))
+                        ? Optional.empty()
+                        : Optional.of(
+                                "a query of " + entry.dataId() + " does not return what a running process wrote"));
+    }
+
+    private static Stored mapping(String name, List<String> applications) {
+        List<String> expected = applications.stream().sorted().toList();
+        return new Stored(Entry.mapping(name), response -> {
+            List<String> mapped =
+                    DubboMapping.of(response).applications().stream().sorted().toList();
+            return mapped.equals(expected)
+                    ? Optional.empty()
+                    : Optional.of("the mapping of " + name + " lists " + mapped + " (expected: " + expected + ")");
+        });
+    }
+
+    /** Returns the entries that the processes write. */
+    List<Entry> entries() {
+        return entries.stream().map(Stored::entry).toList();
+    }
+
+    /** Returns the first mapping or list that a process holds and that is wrong. */
+    Optional<String> problemOfProcesses() {
+        return processes.stream()
+                .flatMap(process -> process.problem(lists).stream())
+                .findFirst();
+    }
+
+    /** Waits until every member returns all lists, definitions and mappings rightly. */
+    void untilServed(Target target) throws InterruptedException {
+        int members = target.server().members().size();
+        try (Clients clients = new Clients(target, "config")) {
+            for (Connection member : clients.connect(members)) {
+                List<Optional<String>> problems = clients.collect(entries.size(), i -> problem(member, entries.get(i)));
+                for (int i = 0; i < entries.size(); i++) {
+                    Stored stored = entries.get(i);
+                    if (problems.get(i).isPresent()) {
+                        clients.until(() -> clients.await(problem(member, stored)));
+                    }
+                }
+            }
+        }
+        try (Clients clients = new Clients(target, "naming")) {
+            List<String> services = List.copyOf(lists.keySet());
+            List<Fingerprint> expected = List.copyOf(lists.values());
+            clients.untilListed(clients.connect(members), services.size(), services::get, expected::get);
+        }
+    }
+
+    private static CompletableFuture<Optional<String>> problem(Connection member, Stored stored) {
+        return member.exchange(DubboRequests.query(stored.entry())).thenApply(stored.problem());
+    }
+}
