@@ -78,7 +78,7 @@ public final class Settings {
 
         /** The value for a log line: shortened, without control characters, secrets masked. */
         String forLog() {
-            if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token|notify).*")) {
+            if (name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token|notif).*")) {
                 return "***";
             }
             return shown(value);

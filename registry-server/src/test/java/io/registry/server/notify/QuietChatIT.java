@@ -165,6 +165,20 @@ class QuietChatIT {
         }
     }
 
+    @Test
+    void aDebugLogShowsNoUrl() {
+        try (MockReceiver chat = new MockReceiver("chat", "wecom")) {
+            List<String> options = MockReceiver.options(chat);
+            options.add("--logging.level.root=debug");
+            try (TestServer server = TestServer.fork(options.toArray(String[]::new))) {
+                chat.await("will arrive here");
+                server.stop();
+
+                assertThat(server.log()).contains(" DEBUG ").doesNotContain(MockReceiver.TOKEN);
+            }
+        }
+    }
+
     private static TestServer start(MockReceiver receiver, String... more) {
         List<String> options = MockReceiver.options(receiver);
         options.addAll(List.of(more));

@@ -77,6 +77,14 @@ class NotifySettingsTest {
         assertThat(settings.warnings()).hasSize(2).noneMatch(line -> line.contains("hush"));
     }
 
+    @Test
+    void theRefusalOfASimilarPrefixShowsNoUrlWithoutAScheme() {
+        Settings settings = settings("registry.notification.ops.url", "chat.example.com/hush");
+
+        assertThatThrownBy(() -> RegistryProperties.read(settings))
+                .hasMessageStartingWith("registry.notification.ops.url: ***");
+    }
+
     private static Settings settings(String... namesAndValues) {
         Map<String, String> given = new HashMap<>(Map.of(
                 "registry.notify.targets", "Ops",
