@@ -2,6 +2,7 @@ package io.registry.server.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.util.List;
@@ -96,9 +97,11 @@ class DubboScreensIT extends BrowserSuite {
     void theLatestOperatorCallsIncludeThoseAboutNoService() {
         api.call("POST", "admin/core/namespace?namespaceId=staging&namespaceName=staging");
 
-        tab.go("now");
+        try (Tab own = chromium.open(server, "en", "now?login=true")) {
+            own.logIn("nacos", Administrator.PASSWORD);
 
-        assertThat(tab.page().locator(".card:has(.footnote)")).containsText("Create namespace");
+            assertThat(own.page().locator(".card:has(.footnote)")).containsText("Create namespace");
+        }
     }
 
     @Test
