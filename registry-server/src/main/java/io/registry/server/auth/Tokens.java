@@ -4,12 +4,12 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Authenticator.Identity;
+import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,8 +20,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +35,6 @@ public final class Tokens {
 
     static final String EXPIRED = "token expired!";
 
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int LENGTH_MAX = 2_048;
     private static final int CACHED_MAX = 8_192;
     private static final int VERSION_BYTES = 8;
@@ -230,13 +227,7 @@ public final class Tokens {
     }
 
     private static byte[] signature(SigningKey key, String text) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(Base64.getDecoder().decode(key.secret()), ALGORITHM));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return Sha256.hmac(Base64.getDecoder().decode(key.secret())).doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Differs after each password change, because the hash contains a new salt. */

@@ -1,9 +1,8 @@
 package io.registry.server.net;
 
+import io.registry.server.codec.Sha256;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Authenticates the frames of one direction of a connection. The MAC covers a frame counter that each side keeps, so it
@@ -13,14 +12,12 @@ public final class FrameMac {
 
     public static final int BYTES = 32;
 
-    private static final String ALGORITHM = "HmacSHA256";
-
     private final Mac mac;
     private final ByteBuffer head = ByteBuffer.allocate(Long.BYTES + 1);
     private long sequence;
 
     public FrameMac(byte[] key) {
-        this.mac = mac(key);
+        this.mac = Sha256.hmac(key);
     }
 
     /** Returns the next frame's MAC and advances the counter. */
@@ -33,15 +30,5 @@ public final class FrameMac {
         mac.update(head.putLong(sequence++).put((byte) kind).array());
         mac.update(bytes, from, length);
         return mac.doFinal();
-    }
-
-    static Mac mac(byte[] key) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

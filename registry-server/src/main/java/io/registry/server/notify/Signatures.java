@@ -2,15 +2,13 @@ package io.registry.server.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.GeneralSecurityException;
+import io.registry.server.codec.Sha256;
 import java.util.Base64;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /** The signatures that receivers check. Thread-safe. */
 public final class Signatures {
 
-    private static final String ALGORITHM = "HmacSHA256";
     private static final String SECRET_PREFIX = "whsec_";
     private static final int KEY_BYTES_MIN = 24;
     private static final int KEY_BYTES_MAX = 64;
@@ -45,15 +43,10 @@ public final class Signatures {
     }
 
     private static String mac(byte[] key, byte[]... data) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-            for (byte[] part : data) {
-                mac.update(part);
-            }
-            return Base64.getEncoder().encodeToString(mac.doFinal());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        Mac mac = Sha256.hmac(key);
+        for (byte[] part : data) {
+            mac.update(part);
         }
+        return Base64.getEncoder().encodeToString(mac.doFinal());
     }
 }
