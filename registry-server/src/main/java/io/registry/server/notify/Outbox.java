@@ -42,8 +42,8 @@ final class Outbox {
         this.own = new Announced(target, List.of(), OWN_BYTES);
     }
 
-    /** Moves the cursor past the versions that need no message, and returns whether any notice is waiting. */
-    boolean refresh(@Nullable Lead lead) {
+    /** Moves the cursor past the versions that need no message. */
+    void refresh(@Nullable Lead lead) {
         long oldest = 0;
         if (lead != null) {
             ConfigHistory history = lead.history();
@@ -56,7 +56,6 @@ final class Outbox {
             }
         }
         oldestMillis = oldest;
-        return draft(lead, false).message().size() > 0;
     }
 
     /** Returns the first notice that is waiting, or all of them. Problems come before changes. */

@@ -57,16 +57,14 @@ final class Sender {
             return;
         }
         long now = clock.monotonicMillis();
-        if (!outbox.refresh(lead)) {
+        boolean pausing = pace.isPausing(now);
+        outbox.refresh(lead);
+        // During a pause, the first notice is enough to tell that any is waiting.
+        Outbox.Draft draft = outbox.draft(lead, target.format().isChat() && !pausing);
+        if (draft.message().size() == 0) {
             pace.idle();
             failing = null;
-            return;
-        }
-        if (pace.isPausing(now)) {
-            return;
-        }
-        Outbox.Draft draft = outbox.draft(lead, target.format().isChat());
-        if (pace.hasGathered(draft.message().size(), now)) {
+        } else if (!pausing && pace.hasGathered(draft.message().size(), now)) {
             calling = true;
             boolean brief = countsOnly;
             var unused = CompletableFuture.supplyAsync(() -> receiver.send(draft.message(), brief), calls)
