@@ -36,11 +36,11 @@ final class ConfigEntries {
     }
 
     CompletableFuture<?> publish(Connection connection, int entry) {
-        return connection.call(Requests.publishConfig(dataId(entry), content));
+        return connection.call(ConfigRequests.publish(name(entry), content, ""));
     }
 
     CompletableFuture<?> query(Connection connection, int entry) {
-        return connection.call(Requests.queryConfig(dataId(entry))).thenAccept(response -> {
+        return connection.call(ConfigRequests.query(name(entry))).thenAccept(response -> {
             if (!inResponse.isIn(response)) {
                 throw new BenchmarkException(wrong(entry));
             }
@@ -51,7 +51,8 @@ final class ConfigEntries {
     CompletableFuture<?> listen(Connection connection, int entry) {
         try {
             byte[] md5 = MessageDigest.getInstance("MD5").digest(content.getBytes(UTF_8));
-            return connection.call(Requests.listen(dataId(entry), HexFormat.of().formatHex(md5)));
+            return connection.call(
+                    ConfigRequests.listen(name(entry), HexFormat.of().formatHex(md5), true));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this JVM lacks MD5", e);
         }
@@ -61,7 +62,7 @@ final class ConfigEntries {
     void untilServed(Clients clients, List<Connection> asking, int entry) throws InterruptedException {
         for (Connection connection : asking) {
             clients.until(() -> {
-                Envelope response = clients.await(connection.exchange(Requests.queryConfig(dataId(entry))));
+                Envelope response = clients.await(connection.exchange(ConfigRequests.query(name(entry))));
                 return inResponse.isIn(response) ? Optional.empty() : Optional.of(wrong(entry));
             });
         }
@@ -72,16 +73,16 @@ final class ConfigEntries {
         if (version > 0) {
             try (Clients clients = new Clients(target, "config")) {
                 Connection connection = clients.connect(1).get(0);
-                clients.run(count, Clients.IN_FLIGHT, i -> connection.call(Requests.removeConfig(dataId(i))));
+                clients.run(count, Clients.IN_FLIGHT, i -> connection.call(ConfigRequests.remove(name(i))));
             }
         }
     }
 
     private String wrong(int entry) {
-        return "a query of " + dataId(entry) + " does not return the content that was published last";
+        return "a query of " + name(entry).dataId() + " does not return the content that was published last";
     }
 
-    private String dataId(int entry) {
-        return target.prefix() + kind + entry;
+    private ConfigRequests.Entry name(int entry) {
+        return new ConfigRequests.Entry(target.prefix() + kind + entry, Requests.GROUP);
     }
 }

@@ -1,6 +1,6 @@
 package io.registry.benchmark;
 
-import io.registry.benchmark.DubboRequests.Entry;
+import io.registry.benchmark.ConfigRequests.Entry;
 import io.registry.proto.envelope.Envelope;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class DubboChecks {
 
     /** The replicas overwrite each other's definitions, so any of them may have been the last. */
     private static Stored definition(String name, String application, List<DubboTexts> replicas) {
-        Entry entry = Entry.definition(name, application);
+        Entry entry = DubboRequests.definition(name, application);
         return new Stored(
                 entry,
                 response -> replicas.stream()
@@ -60,7 +60,7 @@ final class DubboChecks {
 
     private static Stored mapping(String name, List<String> applications) {
         List<String> expected = applications.stream().sorted().toList();
-        return new Stored(Entry.mapping(name), response -> {
+        return new Stored(DubboRequests.mapping(name), response -> {
             List<String> mapped =
                     DubboMapping.of(response).applications().stream().sorted().toList();
             return mapped.equals(expected)
@@ -103,6 +103,6 @@ final class DubboChecks {
     }
 
     private static CompletableFuture<Optional<String>> problem(Connection member, Stored stored) {
-        return member.exchange(DubboRequests.query(stored.entry())).thenApply(stored.problem());
+        return member.exchange(ConfigRequests.query(stored.entry())).thenApply(stored.problem());
     }
 }

@@ -3,7 +3,7 @@ package io.registry.benchmark;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.registry.benchmark.DubboRequests.Entry;
+import io.registry.benchmark.ConfigRequests.Entry;
 import io.registry.benchmark.DubboShape.Reference;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.OutboundEnvelope;
@@ -126,15 +126,15 @@ final class DubboProcess {
                 .thenCompose(done -> call(
                         link,
                         link.module.equals("config")
-                                ? DubboRequests.query(new Entry(PROBE, PROBE))
+                                ? ConfigRequests.query(new Entry(PROBE, PROBE))
                                 : Requests.query(PROBE)));
     }
 
     private CompletableFuture<?> readSettings() {
         List<Entry> properties = List.of(
-                Entry.of("dubbo.properties"),
+                DubboRequests.entry("dubbo.properties"),
                 new Entry("dubbo.properties", application),
-                Entry.of("dubbo.application.register-mode"));
+                DubboRequests.entry("dubbo.application.register-mode"));
         return each(properties, this::read)
                 .thenCompose(done -> followRules(application + ".configurators"))
                 .thenCompose(done -> follow(new Entry(application + ".migration", "DUBBO_SERVICEDISCOVERY_MIGRATION")));
@@ -147,7 +147,7 @@ final class DubboProcess {
         }
         return each(
                         List.of("migration.step", "service-discovery.migration", "migration.threshold"),
-                        property -> read(Entry.of("dubbo.application." + property)))
+                        property -> read(DubboRequests.entry("dubbo.application." + property)))
                 .thenCompose(done -> followRules(
                         application + ".configurators",
                         application + ".configurators",
@@ -161,7 +161,8 @@ final class DubboProcess {
                 .thenCompose(done -> {
                     definitions = definitions.thenCompose(earlier -> call(
                             Link.METADATA_REPORT,
-                            DubboRequests.publish(Entry.definition(name, application), texts.definition(name), "")));
+                            ConfigRequests.publish(
+                                    DubboRequests.definition(name, application), texts.definition(name), "")));
                     return joinMapping(name, 1);
                 });
     }
@@ -175,7 +176,7 @@ final class DubboProcess {
             String replaced = mapping.equals(DubboMapping.ABSENT) ? "0" : mapping.md5();
             return call(
                             Link.METADATA_REPORT,
-                            DubboRequests.publish(Entry.mapping(name), mapping.with(application), replaced))
+                            ConfigRequests.publish(DubboRequests.mapping(name), mapping.with(application), replaced))
                     .thenCompose(response -> Connection.isSuccess(response) || attempt == MAPPING_ATTEMPTS_MAX
                             ? completedFuture(Connection.isSuccess(response))
                             : pause().thenCompose(paused -> joinMapping(name, attempt + 1)));
@@ -208,7 +209,8 @@ final class DubboProcess {
         }
         return call(
                         Link.METADATA_REPORT,
-                        DubboRequests.listen(Entry.mapping(name), held(name).md5(), true))
+                        ConfigRequests.listen(
+                                DubboRequests.mapping(name), held(name).md5(), true))
                 .thenCompose(changed -> !DATA_ID.isIn(changed)
                         ? completedFuture(held(name))
                         : readMapping(name)
@@ -229,7 +231,8 @@ final class DubboProcess {
                 .thenCompose(done -> call(Link.APPLICATIONS, DubboRequests.LIST_SERVICES))
                 .thenCompose(done -> call(
                         Link.METADATA_REPORT,
-                        DubboRequests.listen(Entry.mapping(name), held(name).md5(), false)));
+                        ConfigRequests.listen(
+                                DubboRequests.mapping(name), held(name).md5(), false)));
     }
 
     /** Registers or deregisters it for each interface, and then for its application. */
@@ -266,19 +269,19 @@ final class DubboProcess {
     }
 
     private CompletableFuture<?> followRules(String... dataIds) {
-        return each(Stream.of(dataIds).map(Entry::of).toList(), this::follow);
+        return each(Stream.of(dataIds).map(DubboRequests::entry).toList(), this::follow);
     }
 
     private CompletableFuture<?> follow(Entry rule) {
-        return read(rule).thenCompose(done -> call(Link.CONFIG_CENTRE, DubboRequests.listen(rule, "", true)));
+        return read(rule).thenCompose(done -> call(Link.CONFIG_CENTRE, ConfigRequests.listen(rule, "", true)));
     }
 
     private CompletableFuture<?> read(Entry entry) {
-        return call(Link.CONFIG_CENTRE, DubboRequests.query(entry));
+        return call(Link.CONFIG_CENTRE, ConfigRequests.query(entry));
     }
 
     private CompletableFuture<DubboMapping> readMapping(String name) {
-        return call(Link.METADATA_REPORT, DubboRequests.query(Entry.mapping(name)))
+        return call(Link.METADATA_REPORT, ConfigRequests.query(DubboRequests.mapping(name)))
                 .thenApply(DubboMapping::of);
     }
 

@@ -1,6 +1,6 @@
 package io.registry.benchmark;
 
-import io.registry.benchmark.DubboRequests.Entry;
+import io.registry.benchmark.ConfigRequests.Entry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -113,7 +113,7 @@ final class DubboRun {
     private void removeEntries() throws InterruptedException {
         try (Clients own = new Clients(target, "config")) {
             Connection connection = own.connect(1).get(0);
-            own.run(written.size(), Clients.IN_FLIGHT, i -> connection.call(DubboRequests.remove(written.get(i))));
+            own.run(written.size(), Clients.IN_FLIGHT, i -> connection.call(ConfigRequests.remove(written.get(i))));
         }
     }
 }

@@ -7,7 +7,7 @@ import io.registry.proto.envelope.OutboundEnvelope;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The gRPC messages that the Nacos SDK 2.5.1 sends. No argument may need escaping in JSON. */
+/** The gRPC messages about connections and naming that the Nacos SDK 2.5.1 sends. No argument may need escaping in JSON. */
 final class Requests {
 
     static final String GROUP = "DEFAULT_GROUP";
@@ -86,32 +86,6 @@ final class Requests {
 
     static OutboundEnvelope subscribe(String service) {
         return naming("SubscribeServiceRequest", service, "\"subscribe\":true,\"clusters\":\"\"");
-    }
-
-    static OutboundEnvelope publishConfig(String dataId, String content) {
-        return request(
-                "ConfigPublishRequest",
-                "config",
-                entry(dataId) + "\"content\":\"" + content + "\",\"additionMap\":{\"type\":\"text\"},");
-    }
-
-    static OutboundEnvelope queryConfig(String dataId) {
-        return request("ConfigQueryRequest", "config", entry(dataId));
-    }
-
-    static OutboundEnvelope removeConfig(String dataId) {
-        return request("ConfigRemoveRequest", "config", entry(dataId));
-    }
-
-    static OutboundEnvelope listen(String dataId, String md5) {
-        return request(
-                "ConfigBatchListenRequest",
-                "config",
-                "\"listen\":true,\"configListenContexts\":[{" + entry(dataId) + "\"md5\":\"" + md5 + "\"}],");
-    }
-
-    private static String entry(String dataId) {
-        return "\"dataId\":\"" + dataId + "\",\"group\":\"" + GROUP + "\",\"tenant\":\"\",";
     }
 
     private static String instance(int instance) {
