@@ -13,9 +13,11 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Follows {@code docs/deploy.md} on a real node: {@code kubectl rollout restart} replaces the providers of Spring Cloud
- * Alibaba and Dubbo while they are being called.
+ * Alibaba and Dubbo while they are being called. It runs alone, because its starting applications would leave the members
+ * of other tests too little CPU to answer in time.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("alone")
 @Tag("containers")
 @Tag("long")
 class RolloutIT {

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Upgrades the chart and the image of the last release on a real node, and rolls back. Clients of nacos-client, which use
- * the pods' names or the service, must see no failed call and no short list.
+ * the pods' names or the service, must see no failed call and no short list. It runs alone, because on two cores
+ * the starting pods of other tests can delay the change of a leader beyond a client's timeout.
  */
+@Tag("alone")
 @Tag("containers")
 @Tag("long")
 class ChartUpgradeIT {

@@ -51,6 +51,7 @@ final class Release implements AutoCloseable {
 
     /** Runs the command, waits until the release has so many ready pods of its new template, and checks it. */
     void change(String command, int replicas) {
+        namespace.saveLogs();
         step = command;
         System.out.println(Instant.now() + " " + command);
         namespace.run(command + "; kubectl rollout status statefulset/registry --timeout=8m");

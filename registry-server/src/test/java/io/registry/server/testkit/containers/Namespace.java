@@ -211,12 +211,21 @@ public final class Namespace implements AutoCloseable {
         return directory;
     }
 
+    /** Keeps the logs of the present pods, which go with a pod that is replaced. A file's name has the pod and its id. */
+    public void saveLogs() {
+        run("""
+                kubectl get pods --no-headers -o custom-columns=:.metadata.name,:.metadata.uid | while read -r pod id; do
+                    kubectl logs "$pod" &>"$pod-$id.log" || true
+                done
+                """);
+    }
+
     /** The pods get no time to stop, so that they take no CPU from the next test. */
     @Override
     public void close() {
+        saveLogs();
         run("""
                 kubectl get events --sort-by=.lastTimestamp >events.log
-                for pod in $(kubectl get pods -o name); do kubectl logs "$pod" &>"${pod#pod/}.log" || true; done
                 kubectl delete namespace %1$s --wait=false
                 kubectl delete pods --all --grace-period=1 --wait=false
                 kubectl delete persistentvolumes --selector=namespace=%1$s --wait=false
