@@ -4,13 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.config.ConfigKey;
-import java.util.regex.Pattern;
 
 /** Validates configuration keys. Error messages start with the text that Nacos clients know. */
 public final class ConfigNames {
 
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9\\-_:.]*");
-    private static final Pattern NAMESPACE = Pattern.compile("[\\w\\-]*");
     private static final int DATA_ID_MAX = 256;
     private static final int GROUP_MAX = 128;
     private static final int NAMESPACE_MAX = 64;
@@ -22,8 +19,8 @@ public final class ConfigNames {
 
     /** Throws {@link RegistryException} if a name is missing or invalid. */
     public static ConfigKey key(String namespace, String group, String dataId) {
-        check("dataId", dataId, NAME, DATA_ID_MAX, "letters, digits, -, _, : and .");
-        check("group", group, NAME, GROUP_MAX, "letters, digits, -, _, : and .");
+        check("dataId", dataId, "-_:.", DATA_ID_MAX, "letters, digits, -, _, : and .");
+        check("group", group, "-_:.", GROUP_MAX, "letters, digits, -, _, : and .");
         ConfigKey key = new ConfigKey(namespace(namespace), group, dataId);
         if (dataId.isEmpty() || group.isEmpty()) {
             throw new RegistryException(
@@ -40,23 +37,24 @@ public final class ConfigNames {
 
     /** Like the other form, for a parameter of another name. */
     public static String namespace(String parameter, String namespace) {
-        check(parameter, namespace, NAMESPACE, NAMESPACE_MAX, "letters, digits, - and _");
+        check(parameter, namespace, "-_", NAMESPACE_MAX, "letters, digits, - and _");
         return namespace;
     }
 
-    private static void check(String name, String value, Pattern pattern, int max, String rule) {
-        String start = "Param '" + name + "' is illegal, ";
+    private static void check(String name, String value, String signs, int max, String rule) {
         if (value.length() > max) {
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    start + "the param length should not exceed " + max + ". It has " + value.length() + ".");
+            throw illegal(name, "the param length should not exceed " + max + ". It has " + value.length() + ".");
         }
-        if (!pattern.matcher(value).matches()) {
-            String shown = UntrustedText.truncate(value, SHOWN_MAX);
-            throw new RegistryException(
-                    ErrorCode.INVALID_PARAMETER,
-                    start + "illegal characters should not appear in the param. It is " + shown + " (expected: " + rule
-                            + ")");
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (!(c < 128 && Character.isLetterOrDigit(c)) && signs.indexOf(c) < 0) {
+                String shown = UntrustedText.truncate(value, SHOWN_MAX) + " (expected: " + rule + ")";
+                throw illegal(name, "illegal characters should not appear in the param. It is " + shown);
+            }
         }
+    }
+
+    private static RegistryException illegal(String name, String why) {
+        return new RegistryException(ErrorCode.INVALID_PARAMETER, "Param '" + name + "' is illegal, " + why);
     }
 }

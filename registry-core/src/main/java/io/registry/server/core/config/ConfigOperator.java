@@ -219,12 +219,9 @@ public final class ConfigOperator {
     }
 
     private <T> @Nullable T find(ConfigKey key, Function<ConfigTexts, @Nullable T> part) {
+        boolean caughtUp = isComplete();
         T found = part.apply(store.state().texts(key));
-        if (found == null) {
-            checkComplete(key.toString());
-            // The member may have caught up since the first read.
-            return part.apply(store.state().texts(key));
-        }
+        checkComplete(caughtUp || found != null, key);
         return found;
     }
 
@@ -243,7 +240,7 @@ public final class ConfigOperator {
         checkComplete(isComplete(), what);
     }
 
-    static void checkComplete(boolean complete, String what) {
+    static void checkComplete(boolean complete, Object what) {
         if (!complete) {
             throw new RegistryException(
                     ErrorCode.NO_LEADER,
