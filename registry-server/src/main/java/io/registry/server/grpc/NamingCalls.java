@@ -22,8 +22,6 @@ import io.registry.server.core.command.SubscriberWait;
 import io.registry.server.core.push.FuzzyPattern;
 import io.registry.server.core.push.MessageLimit;
 import io.registry.server.core.query.Discovery;
-import io.registry.server.core.query.Page;
-import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceAnswer;
 import java.time.Duration;
@@ -51,7 +49,7 @@ public final class NamingCalls {
     private final ConnectionOperator connections;
     private final InstanceOperator instances;
     private final SubscriberWait subscribers;
-    private final Discovery discovery;
+    private final ServiceNameResponses names;
     private final int batchMax;
 
     public NamingCalls(
@@ -63,7 +61,7 @@ public final class NamingCalls {
         this.connections = connections;
         this.instances = instances;
         this.subscribers = subscribers;
-        this.discovery = discovery;
+        this.names = new ServiceNameResponses(discovery);
         this.batchMax = batchMax;
     }
 
@@ -202,21 +200,7 @@ public final class NamingCalls {
     /** Ignores the selector that clients may send. */
     CompletionStage<OutboundEnvelope> list(Caller caller, ServiceListRequest request) {
         RequestChecks.group(request);
-        Page<String> page = new Paging(request.pageNo(), request.pageSize())
-                .of(discovery.keys(request.namespace(), request.groupName()))
-                .map(ServiceKey::name);
-        // Many clients request all names in one page. Do not encode a page whose characters alone are too many.
-        checkPage(caller, page.pageItems().stream().mapToLong(String::length).sum());
-        OutboundEnvelope response = Answers.serviceList(page.totalCount(), page.pageItems());
-        checkPage(caller, response.size());
-        return CompletableFuture.completedFuture(response);
-    }
-
-    private static void checkPage(Caller caller, long bytes) {
-        MessageLimit limit = caller.connection().limit();
-        if (bytes > limit.bytes()) {
-            throw new MessageTooLargeException(limit.refusal("names of this page", bytes, "use a smaller pageSize"));
-        }
+        return CompletableFuture.completedFuture(names.of(caller, request));
     }
 
     CompletionStage<OutboundEnvelope> awaitSubscribers(Caller caller, AwaitSubscribersRequest request) {

@@ -71,6 +71,11 @@ public final class Discovery {
                 services.services(namespace, group).keySet());
     }
 
+    /** Returns a number that grows after a service has been added to any of the {@link #keys} or removed from them. */
+    public long keysRevision() {
+        return services.keysRevision();
+    }
+
     /** Returns whether a service exists, without building its view. */
     public boolean exists(ServiceKey key) {
         return services.revision(key) != 0;

@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -71,6 +72,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     private final ConcurrentSkipListMap<ServiceKey, ServiceEntry> inOrder = new ConcurrentSkipListMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private final AtomicInteger distinctInstances = new AtomicInteger();
+    private final AtomicLong keysRevision = new AtomicLong();
     private Consumer<ServiceKey> deletions = service -> {};
     private long revision;
     private volatile Drains drains = Drains.NONE;
@@ -161,6 +163,11 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
     /** Returns a sorted live view of all services, safe to iterate during changes. */
     public Collection<ServiceKey> services() {
         return inOrder.keySet();
+    }
+
+    /** Returns how often a service has been added or removed. From any thread. */
+    public long keysRevision() {
+        return keysRevision.get();
     }
 
     /** Returns the namespaces that have services, in order. */
@@ -645,6 +652,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
         time.pass(entry.latestSentMillis());
         byKey.remove(key);
         inOrder.remove(key);
+        keysRevision.incrementAndGet();
         withoutInstances.remove(entry);
         protection.forget(key);
         events.publish(new RegistryEvent.ServiceRemoved(key));
@@ -682,6 +690,7 @@ public final class ServiceManager implements DistroListener<ServiceKey, ClientDa
             entry = new ServiceEntry(key, empty, clock.monotonicMillis());
             byKey.put(key, entry);
             inOrder.put(key, entry);
+            keysRevision.incrementAndGet();
             withoutInstances.add(entry);
         }
         return entry;

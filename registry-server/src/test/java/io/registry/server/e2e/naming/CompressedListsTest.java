@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLConnection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -37,6 +39,46 @@ class CompressedListsTest {
     @Test
     void responsesAndPushesTakeATenthOfTheBytes(TestServer server) {
         assertThat(grpcSaving(server)).isGreaterThan(10);
+    }
+
+    @Test
+    void allNamesOfAGroupAreCompressedAndFollowItsServices(TestServer server) {
+        String group = Unique.name("names");
+        List<String> all = IntStream.range(100, 140)
+                .mapToObj(i -> "providers:com.example.shop.api.Order" + i + "Service::")
+                .toList();
+        try (CutProxy toGzip = CutProxy.to(server.port());
+                NamingClient client = NamingClient.on(server.port());
+                NamingClient gzip = new NamingClient(
+                        SdkConnection.registerWithGzip(toGzip.port()), NamingClient.NAMESPACE, group)) {
+            NamingClient plain = client.group(group);
+            all.forEach(name -> plain.register(name, "127.0.3.1", 80));
+            long before = toGzip.answeredBytes();
+
+            assertThat(names(gzip.list(0, Integer.MAX_VALUE))).isEqualTo(all);
+            assertThat(toGzip.answeredBytes() - before)
+                    .isLessThan(String.join("", all).length() / 2);
+            assertThat(names(plain.list(1, 40))).isEqualTo(all);
+            assertThat(names(gzip.list(1, 39))).isEqualTo(all.subList(0, 39));
+            assertThat(names(gzip.list(2, 40))).isEmpty();
+            assertThat(names(gzip.namespace(group).list(1, 40))).isEmpty();
+
+            plain.register("shop", "127.0.3.1", 80);
+            assertThat(names(gzip.list(1, 100))).hasSize(41).endsWith("shop");
+
+            plain.deregister("shop", "127.0.3.1", 80);
+            assertThat(names(gzip.list(1, 100))).hasSize(41);
+            server.http()
+                    .delete("/v1/ns/service", "groupName", group, "serviceName", "shop")
+                    .ok();
+            assertThat(names(gzip.list(1, 100))).isEqualTo(all);
+        }
+    }
+
+    private static List<String> names(Message page) {
+        List<String> names = new ArrayList<>();
+        page.body().required("serviceNames").forEach(name -> names.add(name.asString()));
+        return names;
     }
 
     @ParameterizedTest
