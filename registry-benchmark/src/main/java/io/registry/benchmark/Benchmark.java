@@ -64,7 +64,7 @@ import picocli.CommandLine.Spec;
             "entries are removed at the end; the server expires the empty services.",
             "",
             "Exit code: 0 if all results were right; 1 after a wrong result, a failed call or a lost",
-            "connection; 2 for wrong arguments."
+            "connection; 2 for wrong arguments. In dubbo, a call that succeeds when repeated is only counted."
         })
 public final class Benchmark implements Callable<Integer> {
 

@@ -1,12 +1,16 @@
 package io.registry.benchmark;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.registry.benchmark.ConfigRequests.Entry;
 import io.registry.proto.envelope.Envelope;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -81,7 +85,7 @@ final class DubboChecks {
                 .findFirst();
     }
 
-    /** Waits until every member returns all lists, definitions and mappings rightly. */
+    /** Waits until every member returns all service names, lists, definitions and mappings rightly. */
     void untilServed(Target target) throws InterruptedException {
         int members = target.server().members().size();
         try (Clients clients = new Clients(target, "config")) {
@@ -98,8 +102,21 @@ final class DubboChecks {
         try (Clients clients = new Clients(target, "naming")) {
             List<String> services = List.copyOf(lists.keySet());
             List<Fingerprint> expected = List.copyOf(lists.values());
-            clients.untilListed(clients.connect(members), services.size(), services::get, expected::get);
+            List<Connection> asking = clients.connect(members);
+            clients.untilListed(asking, services.size(), services::get, expected::get);
+            for (Connection member : asking) {
+                clients.until(() -> missingName(clients.await(member.call(DubboRequests.LIST_SERVICES))));
+            }
         }
+    }
+
+    private Optional<String> missingName(Envelope page) {
+        String json = new String(page.array(), page.offset(), page.length(), UTF_8);
+        Set<String> strings = new HashSet<>(List.of(json.split("\"", -1)));
+        return lists.keySet().stream()
+                .filter(service -> !strings.contains(service))
+                .findFirst()
+                .map(service -> "the names of all services lack " + service);
     }
 
     private static CompletableFuture<Optional<String>> problem(Connection member, Stored stored) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.registry.proto.envelope.OutboundEnvelope;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -43,11 +44,10 @@ final class Requests {
         if (token.isEmpty() || request.equals(SERVER_CHECK) || request.equals(HEALTH_CHECK)) {
             return request;
         }
+        Map<String, String> headers = new HashMap<>(request.headers());
+        headers.put("accessToken", token);
         return OutboundEnvelope.request(
-                request.type(),
-                Map.of("app", "unknown", "accessToken", token),
-                "127.0.0.1",
-                request.parts().toArray(byte[][]::new));
+                request.type(), headers, "127.0.0.1", request.parts().toArray(byte[][]::new));
     }
 
     static OutboundEnvelope acknowledge(String pushType, String requestId) {

@@ -94,12 +94,19 @@ final class ServerProcesses {
         return sumFromProc("io", DIRTIED, "dirtied pages");
     }
 
-    /** Returns the bytes that their machine has sent to its disks so far, for any process and for the file systems' journals. */
-    double machineWrittenBytes() {
+    /**
+     * Returns the bytes that their machine has sent to its disks so far, for any process and for the file systems' journals.
+     * It flushes the cache first, or what a server leaves unsynced would count for a later phase.
+     */
+    double machineWrittenBytes() throws InterruptedException {
+        if (processes.isEmpty()) {
+            return Double.NaN;
+        }
         try {
-            return processes.isEmpty() ? Double.NaN : 1024.0 * number(PAGED_OUT, Files.readString(VM_STATISTICS));
+            new ProcessBuilder("sync").inheritIO().start().waitFor();
+            return 1024.0 * number(PAGED_OUT, Files.readString(VM_STATISTICS));
         } catch (IOException e) {
-            return unknown("no bytes written to disk, since " + VM_STATISTICS + " does not give them");
+            return unknown("no bytes written to disk, since they need the command sync and " + VM_STATISTICS);
         }
     }
 

@@ -106,6 +106,11 @@ public final class OutboundEnvelope {
         return type;
     }
 
+    /** Returns the headers, which must not be modified. */
+    public Map<String, String> headers() {
+        return headers;
+    }
+
     /** Returns the size of the whole message in bytes. */
     public int size() {
         return head.length + bodyLength;
