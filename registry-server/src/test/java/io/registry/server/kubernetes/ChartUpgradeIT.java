@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Upgrades the chart and the image of the last release on a real node, and rolls back. Clients of nacos-client, which use
- * the pods' names or the service, must see no failed call and no short list. It runs alone, because on two cores
- * the starting pods of other tests can delay the change of a leader beyond a client's timeout.
+ * the pods' names or the service, must see no failed call and no short list. It runs alone, because that
+ * does not hold for members that other tests starve of CPU.
  */
 @Tag("alone")
 @Tag("containers")

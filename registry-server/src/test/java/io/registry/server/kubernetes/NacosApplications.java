@@ -31,6 +31,8 @@ final class NacosApplications implements Applications.Library {
 
     /** Takes a name, the servers' addresses, the administrator's password, and for TLS the file of the authority. */
     public static void main(String[] args) throws Exception {
+        // Only its log says why a publication has failed.
+        System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "warn");
         if (args.length > 3) {
             System.setProperty("nacos.remote.client.rpc.tls.enable", "true");
             System.setProperty("nacos.remote.client.rpc.tls.trustCollectionChainPath", args[3]);

@@ -158,7 +158,8 @@ final class Release implements AutoCloseable {
     public void close() {
         ProcessHandle.of(watcher).ifPresent(ProcessHandle::destroy);
         assertThat(faults)
-                .as("the first failed calls and short lists of each step")
+                .as("the first failed calls and short lists of each step; see the logs in "
+                        + namespace.terminal().directory())
                 .isEmpty();
     }
 }
