@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Upgrades the chart and the image of the last release on a real node, and rolls back. Clients of nacos-client, which use
- * the pods' names or the service, must see no failed call and no short list. It runs alone, because that
+ * the pods' names or the service, must see no short list, and no call that the cluster fails. It runs alone, because that
  * does not hold for members that other tests starve of CPU.
  */
 @Tag("alone")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Takes a release of the chart through its life on a real node, with a login and with TLS on all ports, under
  * nacos-client and this project's client. No subscriber may ever miss a living instance, and no member an acknowledged
- * write. No call may fail, except when a member is killed.
+ * write. The cluster may fail no call, except when a member is killed.
  */
 @Tag("containers")
 @Tag("long")

@@ -60,7 +60,8 @@ final class Release implements AutoCloseable {
 
     /**
      * No call has failed, no list was short, and each member has all acknowledged writes and knows the others. The first
-     * two fail the test only when the release is closed, so that it counts them for every step.
+     * two fail the test only when the release is closed, so that it counts them for every step. A call that
+     * {@linkplain Workload#isFaultOfNacosClient nacos-client fails by itself} is only counted.
      */
     void check(int replicas) {
         awaitPods(replicas);
@@ -73,7 +74,11 @@ final class Release implements AutoCloseable {
             System.out.printf(
                     "%s %s: %d writes so far; %d failed calls and %d short lists in this step%n",
                     Instant.now(), workload.pod(), written.size(), failed.size(), missing.size());
-            Stream.concat(failed.stream().limit(SHOWN_MAX), missing.stream().limit(SHOWN_MAX))
+            Stream.concat(
+                            failed.stream()
+                                    .filter(each -> !workload.isFaultOfNacosClient(each))
+                                    .limit(SHOWN_MAX),
+                            missing.stream().limit(SHOWN_MAX))
                     .forEach(line -> faults.add(step + ": " + workload.pod() + ": " + line));
             acknowledged.addAll(written);
         }

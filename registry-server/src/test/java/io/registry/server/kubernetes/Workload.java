@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A pod of {@link Applications}, and what its log says. */
@@ -13,6 +15,9 @@ final class Workload {
 
     /** The secret with the certificate of the members, whose authority the clients of https addresses trust. */
     static final String TLS_SECRET = "registry-tls";
+
+    private static final Pattern CLOSED_BY_NACOS_CLIENT = Pattern.compile(
+            "nacos\\.shaded\\.io\\.grpc\\.StatusRuntimeException: UNAVAILABLE: Channel shutdown(Now)? invoked");
 
     private final Namespace namespace;
     private final String pod;
@@ -60,6 +65,18 @@ final class Workload {
         int seen = linesSeen.getOrDefault(prefix, 0);
         linesSeen.put(prefix, lines.size());
         return lines.subList(seen, lines.size());
+    }
+
+    /**
+     * Returns whether a call failed by nacos-client's known fault. When it moves, it closes its old connection just before it
+     * switches to the new one, and a call can use up its retries in between.
+     *
+     * @param failure what follows {@link Applications#FAILED}
+     */
+    boolean isFaultOfNacosClient(String failure) {
+        String ofEntry = "[publish-single] error, dataId=" + failure.substring(failure.indexOf(' ') + 1) + ",";
+        return Stream.concat(Stream.of(failure), logged("").stream().filter(line -> line.contains(ofEntry)))
+                .anyMatch(CLOSED_BY_NACOS_CLIENT.asPredicate());
     }
 
     private List<String> logged(String prefix) {
