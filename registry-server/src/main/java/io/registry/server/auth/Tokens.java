@@ -4,11 +4,11 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
 import io.registry.server.auth.Authenticator.Identity;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.net.Hmac;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -227,7 +227,7 @@ public final class Tokens {
     }
 
     private static byte[] signature(SigningKey key, String text) {
-        return Sha256.hmac(Base64.getDecoder().decode(key.secret())).doFinal(text.getBytes(StandardCharsets.UTF_8));
+        return Hmac.sha256(Base64.getDecoder().decode(key.secret())).doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Differs after each password change, because the hash contains a new salt. */

@@ -1,6 +1,5 @@
 package io.registry.server.net;
 
-import io.registry.server.codec.Sha256;
 import java.nio.ByteBuffer;
 import javax.crypto.Mac;
 
@@ -17,7 +16,7 @@ public final class FrameMac {
     private long sequence;
 
     public FrameMac(byte[] key) {
-        this.mac = Sha256.hmac(key);
+        this.mac = Hmac.sha256(key);
     }
 
     /** Returns the next frame's MAC and advances the counter. */

@@ -1,6 +1,5 @@
 package io.registry.server.net;
 
-import io.registry.server.codec.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -72,7 +71,7 @@ public record PeerSecret(String cluster, String secret, String second) {
     }
 
     private Mac begin(String side, byte[] callerNonce, byte[] calledNonce) {
-        Mac mac = Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8));
+        Mac mac = Hmac.sha256(secret.getBytes(StandardCharsets.UTF_8));
         mac.update(side.getBytes(StandardCharsets.UTF_8));
         mac.update((byte) 0);
         mac.update(callerNonce);

@@ -2,7 +2,7 @@ package io.registry.server.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.registry.server.codec.Sha256;
+import io.registry.server.net.Hmac;
 import java.util.Base64;
 import javax.crypto.Mac;
 
@@ -43,7 +43,7 @@ public final class Signatures {
     }
 
     private static String mac(byte[] key, byte[]... data) {
-        Mac mac = Sha256.hmac(key);
+        Mac mac = Hmac.sha256(key);
         for (byte[] part : data) {
             mac.update(part);
         }
