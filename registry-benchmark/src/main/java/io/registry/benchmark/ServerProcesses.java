@@ -103,7 +103,10 @@ final class ServerProcesses {
             return Double.NaN;
         }
         try {
-            new ProcessBuilder("sync").inheritIO().start().waitFor();
+            int status = new ProcessBuilder("sync").inheritIO().start().waitFor();
+            if (status != 0) {
+                return unknown("no bytes written to disk, since the command sync ended with status " + status);
+            }
             return 1024.0 * number(PAGED_OUT, Files.readString(VM_STATISTICS));
         } catch (IOException e) {
             return unknown("no bytes written to disk, since they need the command sync and " + VM_STATISTICS);
