@@ -61,7 +61,7 @@ final class Release implements AutoCloseable {
     /**
      * No call has failed, no list was short, and each member has all acknowledged writes and knows the others. The first
      * two fail the test only when the release is closed, so that it counts them for every step. A call that
-     * {@linkplain Workload#isFaultOfNacosClient nacos-client fails by itself} is only counted.
+     * {@linkplain Workload#withoutFaultsOfNacosClient nacos-client fails by itself} is only counted.
      */
     void check(int replicas) {
         awaitPods(replicas);
@@ -75,9 +75,7 @@ final class Release implements AutoCloseable {
                     "%s %s: %d writes so far; %d failed calls and %d short lists in this step%n",
                     Instant.now(), workload.pod(), written.size(), failed.size(), missing.size());
             Stream.concat(
-                            failed.stream()
-                                    .filter(each -> !workload.isFaultOfNacosClient(each))
-                                    .limit(SHOWN_MAX),
+                            workload.withoutFaultsOfNacosClient(failed).limit(SHOWN_MAX),
                             missing.stream().limit(SHOWN_MAX))
                     .forEach(line -> faults.add(step + ": " + workload.pod() + ": " + line));
             acknowledged.addAll(written);

@@ -68,15 +68,18 @@ final class Workload {
     }
 
     /**
-     * Returns whether a call failed by nacos-client's known fault. When it moves, it closes its old connection just before it
+     * Leaves out the calls that failed by nacos-client's known fault. When it moves, it closes its old connection just before it
      * switches to the new one, and a call can use up its retries in between.
      *
-     * @param failure what follows {@link Applications#FAILED}
+     * @param failures what follows {@link Applications#FAILED}
      */
-    boolean isFaultOfNacosClient(String failure) {
-        String ofEntry = "[publish-single] error, dataId=" + failure.substring(failure.indexOf(' ') + 1) + ",";
-        return Stream.concat(Stream.of(failure), logged("").stream().filter(line -> line.contains(ofEntry)))
-                .anyMatch(CLOSED_BY_NACOS_CLIENT.asPredicate());
+    Stream<String> withoutFaultsOfNacosClient(List<String> failures) {
+        List<String> log = failures.isEmpty() ? List.of() : logged("");
+        return failures.stream().filter(failure -> {
+            String ofEntry = "[publish-single] error, dataId=" + failure.substring(failure.indexOf(' ') + 1) + ",";
+            return Stream.concat(Stream.of(failure), log.stream().filter(line -> line.contains(ofEntry)))
+                    .noneMatch(CLOSED_BY_NACOS_CLIENT.asPredicate());
+        });
     }
 
     private List<String> logged(String prefix) {
