@@ -66,6 +66,8 @@
     <server.forks>3</server.forks>
     <!-- Tests with these tags are left out, unless the profile of that name is on. -->
     <excludedGroups>long,slow</excludedGroups>
+    <!-- So is a second run of a module's tests, with the oldest version of a library. -->
+    <repeated-tests.phase>none</repeated-tests.phase>
     <!-- What a test prints goes to a file beside its report, which a failure names. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.extensions>-Djunit.jupiter.extensions.autodetection.enabled=${maven.test.redirectTestOutputToFile}</test.extensions>
@@ -529,6 +531,7 @@
       </activation>
       <properties>
         <excludedGroups>long</excludedGroups>
+        <repeated-tests.phase>test</repeated-tests.phase>
         <server.forks>5</server.forks>
       </properties>
     </profile>

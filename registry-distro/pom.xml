@@ -16,7 +16,6 @@
   <properties>
     <!-- Only what applications put on their class path is for a repository. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.jit/>
   </properties>
 
   <dependencies>
@@ -52,4 +51,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The simulations run long enough to gain from the optimizing compiler. -->
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.jit/>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.jit/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -48,6 +48,7 @@
         <executions>
           <execution>
             <id>oldest-grpc</id>
+            <phase>${repeated-tests.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>

@@ -216,7 +216,7 @@ class DistroCodecTest {
                     try {
                         decode(bytes);
                     } catch (MalformedMessageException e) {
-                        assertThat(e).hasMessageMatching("(?s).+");
+                        assertThat(e.getMessage()).isNotEmpty();
                     }
                 })
                 .doesNotThrowAnyException();

@@ -152,9 +152,10 @@ abstract class DistroTransportContract {
         Node three = start("three", 1);
         awaitHearing(one, two);
         two.hold();
+        Publication content = large();
 
         for (int i = 1; i <= 1_000; i++) {
-            one.send(two.id(), sync(one, i, large()));
+            one.send(two.id(), sync(one, i, content));
         }
 
         awaitHearing(one, three);
