@@ -102,6 +102,7 @@ class BenchmarkTest {
 
     /** Sleeps bound the time only from below, so a busy machine cannot fail this. */
     @Test
+    @Tag("slow")
     void aPacedStartTakesItsTimeThoughTheServerIsFaster() throws IOException {
         try (FaultyServer server = new FaultyServer(Fault.CONSTANT_LISTS)) {
             Outcome outcome = Outcome.of("--scenarios estate --warm-up 0 --apps 10 --services 1 --follows 1 --probes 0"
@@ -130,6 +131,7 @@ class BenchmarkTest {
     }
 
     @Test
+    @Tag("slow")
     void aWrongListThatNobodySubscribesToEndsTheRun() throws IOException {
         try (FaultyServer server = new FaultyServer(Fault.FORGETS)) {
             Outcome outcome = timedOut(UNFOLLOWED + "--warm-up 0 " + server.argument());

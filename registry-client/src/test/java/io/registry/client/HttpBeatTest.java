@@ -33,6 +33,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -361,6 +362,7 @@ class HttpBeatTest {
     }
 
     @Test
+    @Tag("slow")
     void aSubscriptionThatIsRefusedShowsInTheStatusAndIsAskedForEverLessOften() {
         Answer list = new Answer(200, "{\"name\":\"G@@s\",\"groupName\":\"G\",\"cacheMillis\":1000,\"hosts\":[]}");
         others = call -> call.path().endsWith("/list") ? list : OK;

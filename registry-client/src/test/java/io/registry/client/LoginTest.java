@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -164,6 +165,7 @@ class LoginTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aRefusalThatALoginFixesIsNotReported(Transport transport) {
         try (NamingService naming = client(transport).build()) {
             naming.registerInstance("s", ONE);

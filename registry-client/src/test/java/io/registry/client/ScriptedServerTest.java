@@ -148,6 +148,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
+    @Tag("slow")
     void aReconnectSendsThePendingDeregistrationBeforeTheRemainingInstance() {
         naming.registerInstance("s", ONE.ip(), 80);
         naming.registerInstance("s", TWO.ip(), 80);
@@ -369,6 +370,7 @@ class ScriptedServerTest extends WithStubServer {
     }
 
     @Test
+    @Tag("slow")
     void aNewConnectionsFirstListAppliesDespiteAnOlderTimestamp() {
         AtomicBoolean later = new AtomicBoolean();
         server.answer(request -> request.type().equals("SubscribeServiceRequest")

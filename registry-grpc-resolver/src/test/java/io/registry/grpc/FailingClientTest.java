@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ class FailingClientTest {
     }
 
     @Test
+    @Tag("slow")
     void aRejectedSubscriptionIsRepeatedWhileTheCachedListServes() {
         channels.register(naming.client());
         naming.list(Instance.of("127.0.0.1", channels.greeter("a").port()));
@@ -99,6 +101,7 @@ class FailingClientTest {
     }
 
     @Test
+    @Tag("slow")
     void withOnlyAClosedClientCallsFailUntilAProviderIsRegistered() throws Exception {
         naming.list(Instance.of("127.0.0.1", channels.greeter("a").port()));
         try (ServerSocket silent = silentServer();

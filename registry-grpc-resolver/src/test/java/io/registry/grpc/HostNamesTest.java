@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class HostNamesTest {
     }
 
     @Test
+    @Tag("slow")
     void aHostThatBecomesKnownJoinsTheOthers() throws IOException {
         hosts();
         naming.list(named, Instance.of("127.0.0.1", channels.greeter("other").port()));

@@ -8,6 +8,7 @@ import io.registry.api.model.Instance;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -63,6 +64,7 @@ class WeightsTest {
     }
 
     @Test
+    @Tag("slow")
     void aHeavyServerGetsNoCallWhileItIsDown() {
         ManagedChannel channel = connected(WeightedBalancerProvider.POLICY, 9);
 

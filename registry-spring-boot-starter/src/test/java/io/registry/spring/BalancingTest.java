@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,7 @@ class BalancingTest {
     }
 
     @Test
+    @Tag("slow")
     void theShareFollowsEachStepOfAWarmUp() {
         ConfigurableApplicationContext context = start();
 

@@ -27,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -316,6 +317,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentServerIsAskedAgainInTheBackground() {
         DiscoveryClient discovery = blocking();
         lists("stock");

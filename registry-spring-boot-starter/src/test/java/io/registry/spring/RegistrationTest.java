@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -141,6 +142,7 @@ class RegistrationTest {
     @ParameterizedTest
     @ValueSource(strings = {"{refusing}", "{silent}", "{refusing},{silent}"})
     @Timeout(50)
+    @Tag("slow")
     void anUnreachableRegistryDelaysNeitherStartNorStop(String servers) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 RefusingPort refusing = new RefusingPort();

@@ -12,11 +12,13 @@ import io.registry.distro.sim.engine.SimLoop;
 import io.registry.distro.sim.engine.SimProcess;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server restarts without data and denies all requests until an operator restores the permissions. */
+@Tag("slow")
 class RestartWithoutAccountsTest {
 
     private static final int SEEDS = 25;

@@ -21,11 +21,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of three members is frozen while heartbeats wait at it. The services are too small for mass-loss protection. */
+@Tag("slow")
 class FrozenMemberTest {
 
     private static final ServiceKey LIVE = NamingWorld.service(0);

@@ -25,10 +25,12 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same seed must give the same run in any process, so the module has no source of its own for anything else. */
+@Tag("slow")
 class ArchitectureTest {
 
     private static final JavaClasses MODULE = new ClassFileImporter()

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the members' clocks, the order of their starts, and how late their links come.
  */
 @NullMarked
+@Tag("slow")
 class LateMemberTest {
 
     private static final List<String> MEMBERS = List.of("a", "b", "c");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Weather;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -207,6 +208,7 @@ class StoriesTest {
     /** Its clients stay for the shortest time, have just given it up after the second, and are elsewhere after the others. */
     @ParameterizedTest
     @ValueSource(ints = {4, 12, 20, 45, 90, 300})
+    @Tag("slow")
     void aNodeThatWasFrozenRemovesNoInstance(int seconds) {
         Scenario still = Scenario.of(3).connect("x", "a", "orders").after(1);
         still.moves("x", "b").freezes("a", seconds).neverWithout("x", seconds + 70);

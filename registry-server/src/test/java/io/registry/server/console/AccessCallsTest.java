@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** API tokens, named administrators, and what an operator of one namespace sees. */
 @Tag("console")
-@Tag("node")
+@Tag("slow")
 class AccessCallsTest {
 
     private static final String REQUIRED = "--registry.access.mode=required";

@@ -61,6 +61,7 @@ class DnsWireTest {
     }
 
     @Test
+    @Tag("slow")
     void aTakenPortFailsTheStart() throws IOException {
         try (DatagramSocket taken = new DatagramSocket(port, LOOPBACK)) {
             assertThatThrownBy(() -> TestServer.start("--registry.dns.port=" + taken.getLocalPort()))

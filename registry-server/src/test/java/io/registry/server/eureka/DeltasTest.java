@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ class DeltasTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
     void deltasFromAlternatingMembersConvergeMostlyWithoutFullFetches(long seed) {
         Random random = new Random(seed);
         // Members differ only in when they look at the services.
@@ -63,6 +65,7 @@ class DeltasTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @Tag("slow")
     void pythonsAndNodesClientsNeedOnePollOfAnyMember(long seed) {
         Random random = new Random(seed);
         List<EurekaMember> members = List.of(eureka, new EurekaMember(core), new EurekaMember(core));

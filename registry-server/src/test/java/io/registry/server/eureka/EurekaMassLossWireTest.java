@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What Eureka's consumers see when all leases of an application expire together. */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class EurekaMassLossWireTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);

@@ -17,6 +17,7 @@ import io.registry.server.core.CoreFixture;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import io.registry.server.core.persistent.NamingCommand;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NamingCallsTest {
@@ -59,6 +60,7 @@ class NamingCallsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPageIsNoLongerThanClientsTake() {
         String name = "n".repeat(500);
         for (int i = 0; i < 21_000; i++) {

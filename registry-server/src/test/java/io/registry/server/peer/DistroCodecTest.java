@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -177,6 +178,7 @@ class DistroCodecTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
+    @Tag("slow")
     void bytesThatAreCutOffAreRefusedOrAreAMessage(int kind) {
         RandomMessages messages = new RandomMessages(4, SENDER, INCARNATION);
         for (int i = 0; i < 10; i++) {

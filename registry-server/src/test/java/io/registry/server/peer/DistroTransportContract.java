@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guarantees that replication relies on, for every transport. */
@@ -120,6 +121,7 @@ abstract class DistroTransportContract {
 
     /** Two gigabytes are sent to a peer that reads nothing. */
     @Test
+    @Tag("slow")
     void aPeerThatTakesNothingCostsNoMoreThanABound() {
         Node one = start("one", 1);
         Node two = start("two", 1);

@@ -162,6 +162,7 @@ class HttpStrangersTest {
     }
 
     @Test
+    @Tag("slow")
     void anUnauthenticatedStreamTimesOut() throws Exception {
         Response opened = open(frames(hello("registry")));
         String stream = opened.headers().firstValue("Registry-Stream").orElseThrow();
@@ -234,6 +235,7 @@ class HttpStrangersTest {
     }
 
     @Test
+    @Tag("slow")
     void randomRequestsDoNotDisturbMembers() throws Exception {
         Random random = new Random(1);
         Set<Integer> expected = Set.of(200, 202, 400, 403, 404, 405, 409, 413, 503);

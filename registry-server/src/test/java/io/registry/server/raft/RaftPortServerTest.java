@@ -80,6 +80,7 @@ class RaftPortServerTest {
 
     /** A starting member that is short of CPU runs into such timeouts, and must not turn ready because of them. */
     @Test
+    @Tag("slow")
     void aHandshakeThatTimesOutDoesNotEndARefusal() throws IOException {
         PeerSecret wrong = new PeerSecret("test", "another secret of the tests");
         try (RaftPortClient client = new RaftPortClient(address, wrong, null, GroupFixture.blankNode())) {
@@ -136,6 +137,7 @@ class RaftPortServerTest {
 
     /** No byte comes too late for the one before it; all of them together do. */
     @Test
+    @Tag("slow")
     void aHandshakeHasOneTimeForAllOfIt() throws IOException, InterruptedException {
         try (Socket slow = connect();
                 Socket silent = connect()) {

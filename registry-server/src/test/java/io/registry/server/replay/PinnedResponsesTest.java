@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Compares the text of every route's responses with {@code replay/pinned.txt}, so field order, nulls and number formats count.
  * To pin a new route, append its requests to that file without responses: the failure prints the lines to put in their place.
  */
-@Tag("node")
+@Tag("slow")
 class PinnedResponsesTest {
 
     /** Nothing may expire while the script runs, and one lost client must be enough for a hold. */

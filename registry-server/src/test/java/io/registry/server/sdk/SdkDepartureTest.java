@@ -139,6 +139,7 @@ class SdkDepartureTest {
      * deregisters, waits for the calls in flight, and closes its port: no call finds it closed.
      */
     @Test
+    @Tag("slow")
     void aRollingDeployFailsNoCall() throws Exception {
         String service = Unique.name("leaving");
         List<Provider> running = new ArrayList<>();

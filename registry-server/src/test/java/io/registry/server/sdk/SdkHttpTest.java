@@ -112,6 +112,7 @@ class SdkHttpTest {
     }
 
     @Test
+    @Tag("slow")
     void subscriberPollsAndIsNotified() {
         String service = Unique.name("http");
         List<String> told = new CopyOnWriteArrayList<>();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * gzip, and these lists would fit if their compressed size counted.
  */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class SdkLargeListTest {
 
     private static final String GROUP = "DEFAULT_GROUP";

@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class BackupFileTest {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void aRestoredStoreIsAsTheOneThatWasSaved() throws IOException {
         PersistentState state = applied(1, 5_000).state();
         BackupFile file = check(bytes(state));
@@ -170,6 +172,7 @@ class BackupFileTest {
     /** Chinese takes three bytes in a file and two in memory; Latin-1 two and one. */
     @ParameterizedTest
     @CsvSource({"x, 40", "配, 25", "ü, 25", "ü, 75"})
+    @Tag("slow")
     void aFullStateWithAFullHistoryIsWithinTheLimitOfItsOwnServer(String character, int percent) throws IOException {
         long heap = 4 << 20;
         RestoreLimit limit = RestoreLimit.of(heap, heap * percent / 100);

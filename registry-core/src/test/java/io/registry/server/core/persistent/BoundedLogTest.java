@@ -18,6 +18,7 @@ import io.registry.server.core.model.naming.Selector;
 import io.registry.server.core.model.naming.ServiceMetadata;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("FutureReturnValueIgnored") // every stage is complete when the call returns, or is not of interest
@@ -32,6 +33,7 @@ class BoundedLogTest {
     private final BoundedLog bounded = new BoundedLog(log, store, BYTES_MAX);
 
     @Test
+    @Tag("slow")
     void predictedGrowthEqualsActualGrowth() {
         RandomCommands commands = new RandomCommands(7);
         PersistentStore measured = new PersistentStore();

@@ -39,6 +39,7 @@ class ConfigHistoryTest {
 
     @ParameterizedTest
     @EnumSource(HistoryRules.class)
+    @Tag("slow")
     void randomChangesKeepTheVersionsAndRewindsOfANaiveModel(HistoryRules chosen) throws IOException {
         for (int seed = 0; seed < 40; seed++) {
             Model model = new Model(seed, chosen);

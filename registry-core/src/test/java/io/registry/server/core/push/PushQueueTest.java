@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -274,6 +275,7 @@ class PushQueueTest {
 
     @ParameterizedTest
     @MethodSource("urgentChanges")
+    @Tag("slow")
     void aChangeThatTakesAnInstanceOutOfTrafficOvertakesOthers(Consumer<PushQueueTest> change) {
         Follower follower = followOrders();
         Follower ofStock = follow(STOCK, 1).get(0);

@@ -60,9 +60,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lists that grow with all that is registered, and have no pages. */
+@Tag("slow")
 class ListsOfEverythingTest {
 
     /** As long as a name may be, of characters that take three bytes. */

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every member stores operators' texts permanently, so their length and number are limited. */
@@ -156,6 +157,7 @@ class KeptTextsTest {
     }
 
     @Test
+    @Tag("slow")
     void overridesNamespacesUsersAndPermissionsAreCounted() {
         PersistentStore store = core.store;
         for (int i = 0; i < 10_000; i++) {

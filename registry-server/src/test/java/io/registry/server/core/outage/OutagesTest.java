@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The provider is on member 1 and the subscriber on member 2. Each member of a {@link Trio} has a log of its own. */
@@ -53,6 +54,7 @@ class OutagesTest {
     }
 
     @Test
+    @Tag("slow")
     void everyMemberReportsALostServiceBeyondItsExpiryUntilAnInstanceServes() {
         subscribe(3, ORDERS);
         long lostAt = trio.time.wallMillis();

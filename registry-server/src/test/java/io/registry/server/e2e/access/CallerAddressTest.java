@@ -139,6 +139,7 @@ class CallerAddressTest {
     }
 
     @Test
+    @Tag("slow")
     void aForwardedPortDoesNotChooseTheText() {
         Http entry = admin.form("dataId", "pool", "groupName", GROUP, "grayName", "canary", "content", "gray");
         admin.post("/v1/cs/configs", "dataId", "pool", "group", GROUP, "content", "plain")

@@ -324,6 +324,7 @@ class SecurityTest {
     }
 
     @Test
+    @Tag("slow")
     void floodsOfTokensAndOfLoginsLeaveTheNodeToOthers() {
         List<CompletableFuture<Response>> flood = new ArrayList<>();
         Http strangers = server.http().anonymous().ownConnections().timeout(Duration.ofMinutes(5));

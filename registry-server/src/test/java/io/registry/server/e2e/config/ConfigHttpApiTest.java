@@ -254,6 +254,7 @@ class ConfigHttpApiTest {
     }
 
     @Test
+    @Tag("slow")
     void pageHasTheSizeThatWasAskedFor() {
         publish("dataId=a&group=G&content=1");
         String id = id("a");

@@ -110,6 +110,7 @@ class ConfigRollbackTest {
     }
 
     @Test
+    @Tag("slow")
     void aPurgeErasesEarlierTextsAndMessagesFromHistoryAndDisk() {
         String marker = Unique.name("leaked");
         publish("a&message=" + marker, marker);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Texts that are long enough for their responses to be shared and compressed. */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class SharedTextsTest {
 
     private final String group = Unique.name("shared");

@@ -162,6 +162,7 @@ class ConnectionSetupTest {
     }
 
     @Test
+    @Tag("slow")
     void aSetupWithoutAbilitiesIsNotAnswered() {
         SdkConnection connection = opened(SdkConnection.open(port));
         connection.check();
@@ -350,6 +351,7 @@ class ConnectionSetupTest {
     }
 
     @Test
+    @Tag("slow")
     void closingAndOpeningManyTimesLeavesNothing() {
         String service = Unique.name("svc");
         NamingClient observer = opened(NamingClient.on(port));

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The server sends no message that exceeds the limit of its client. */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class ClientMessageLimitTest {
 
     private static final int TOO_LARGE = 50_311;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The size of pushes of a large service, with and without deltas. */
 @ExtendWith(SharedServer.class)
-@Tag("node")
+@Tag("slow")
 class DeltaPushSizeTest {
 
     private static final int INSTANCES = 2_000;

@@ -217,6 +217,7 @@ class QueryAndPushTest {
     }
 
     @Test
+    @Tag("slow")
     void anAcknowledgedPushIsNotRepeated() {
         client.subscribe(service);
         publisher.register(service, "10.0.0.1", 1);
@@ -239,6 +240,7 @@ class QueryAndPushTest {
     }
 
     @Test
+    @Tag("slow")
     void aRefusedPushIsRepeatedLater() {
         client.subscribe(service);
         client.connection().acks(Acks.FAILURE);

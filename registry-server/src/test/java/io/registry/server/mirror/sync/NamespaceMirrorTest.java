@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One namespace between two sides whose answers the test gives by hand, in any order. */
@@ -202,6 +203,7 @@ class NamespaceMirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void servicesThatOutgrowAConnectionAreDividedWithoutAGap() {
         connect();
         export(ORDERS, List.of(OURS));

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -142,6 +143,7 @@ class ServiceExportTest {
 
     /** Lists change while writes are rejected, denied, or applied although they fail. */
     @Test
+    @Tag("slow")
     void randomFaultsLoseNoValidInstance() {
         for (int seed = 0; seed < 300; seed++) {
             run(seed);
