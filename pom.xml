@@ -64,6 +64,8 @@
     <test.permissions/>
     <!-- Each JVM of the server's tests starts a node. More of them pay only where tests wait, as slow and long ones do. -->
     <server.forks>3</server.forks>
+    <!-- The client's tests wait for its timers. More JVMs would slow the compiler of the core, for which the server waits. -->
+    <client.forks>2</client.forks>
     <!-- Tests with these tags are left out, unless the profile of that name is on. -->
     <excludedGroups>long,slow</excludedGroups>
     <!-- So is a second run of a module's tests, with the oldest version of a library. -->
@@ -533,6 +535,7 @@
         <excludedGroups>long</excludedGroups>
         <repeated-tests.phase>test</repeated-tests.phase>
         <server.forks>5</server.forks>
+        <client.forks>4</client.forks>
       </properties>
     </profile>
     <profile>
@@ -557,6 +560,7 @@
         <groups>long</groups>
         <excludedGroups/>
         <server.forks>5</server.forks>
+        <client.forks>4</client.forks>
       </properties>
     </profile>
     <profile>

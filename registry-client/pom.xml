@@ -14,8 +14,7 @@
   <description>A Java client for service discovery and configuration, for Registry and Nacos</description>
 
   <properties>
-    <!-- Most of these tests wait for a timer of the client. -->
-    <forkCount>4</forkCount>
+    <forkCount>${client.forks}</forkCount>
     <!-- Starts the longest classes early, so that the forks end together. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>

@@ -16,6 +16,8 @@
   <properties>
     <!-- Only what applications put on their class path is for a repository. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The server waits for these tests, and no other module is left to use the second core. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
