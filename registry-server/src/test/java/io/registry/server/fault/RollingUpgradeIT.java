@@ -77,9 +77,11 @@ class RollingUpgradeIT {
                     default -> FeatureLevel.VERSION_1_1;
                 };
                 writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());
+                writers.awaitWrite(members.get(0));
+                // The account comes first, because a member may refuse it while it hashes the passwords of the writers.
+                drainAndCreateAccount(members.get(0));
                 writers.start();
                 writers.awaitAllKinds();
-                drainAndCreateAccount(members.get(0));
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
                 assertDrainAndAccount(members, writers);
 
