@@ -68,7 +68,7 @@
     <client.forks>2</client.forks>
     <!-- Tests with these tags are left out, unless the profile of that name is on. -->
     <excludedGroups>long,slow</excludedGroups>
-    <!-- So is a second run of a module's tests, with the oldest version of a library. -->
+    <!-- Only the profile "slow" repeats the resolver's tests with the oldest version of gRPC. -->
     <repeated-tests.phase>none</repeated-tests.phase>
     <!-- What a test prints goes to a file beside its report, which a failure names. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>

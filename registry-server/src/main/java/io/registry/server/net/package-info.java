@@ -1,6 +1,6 @@
 /**
  * What the ports share below their protocols: TLS, event loops, limits on accepted sockets, and the cluster secret
- * that authenticates frames.
+ * that authenticates frames. Tokens and notifications are signed with the same HMAC.
  */
 @NullMarked
 package io.registry.server.net;
