@@ -39,6 +39,11 @@ public enum Cause {
         return this == HEARTBEAT_MISSED || this == TIMED_OUT;
     }
 
+    /** Whether the record has ended without a word from its client, so that this does not say why the client left. */
+    public boolean isExpiry() {
+        return this == TIMED_OUT || this == OMITTED || this == FORGOTTEN;
+    }
+
     /** Whether a live record may carry this cause. */
     public boolean ofLife() {
         return this == PUBLISHED || this == HEARTBEAT || this == HEARTBEAT_MISSED;

@@ -1,8 +1,10 @@
 package io.registry.server.console;
 
+import io.registry.distro.model.Cause;
 import io.registry.server.console.MemberHistory.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -86,11 +88,12 @@ final class HistoryMerge {
                         });
             }
         }
-        // Only the member that was called knows the caller.
+        // Only the member that was called knows the caller, and one that has missed a client's end sees it expire.
         Event best = Collections.min(
                 copies.values(),
                 Comparator.comparing((Event each) -> each.user() == null)
                         .thenComparing(each -> each.address() == null)
+                        .thenComparing(HistoryMerge::isExpiry)
                         .thenComparingLong(Event::atMillis));
         return new Row(best, List.copyOf(copies.keySet()), MemberHistory.isGenerated(best) ? true : null);
     }
@@ -111,6 +114,11 @@ final class HistoryMerge {
                         .noneMatch(own -> own.kind().equals("gone")
                                 && isSamePlace(own, each)
                                 && own.atMillis() >= each.atMillis() - SAME_MILLIS));
+    }
+
+    private static boolean isExpiry(Event event) {
+        return Arrays.stream(Cause.values())
+                .anyMatch(cause -> cause.isExpiry() && cause.externalName().equals(event.cause()));
     }
 
     private static boolean isSamePlace(Event a, Event b) {

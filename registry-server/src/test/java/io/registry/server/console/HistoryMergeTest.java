@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HistoryMergeTest {
 
@@ -21,6 +23,19 @@ class HistoryMergeTest {
         assertThat(rows(removals(40_000, 10_000), removals(10_020))).containsExactly("40000 [a]", "10000 [a, b]");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"forgotten", "omitted", "silence"})
+    void aRemovalHasTheCauseThatAMemberKnowsAlthoughItExpiredSoonerOnAnother(String expiry) {
+        Part missed = new Part(List.of(removal(10_000, expiry)), 0, 0, null);
+
+        assertThat(new HistoryMerge(Map.of("a", missed, "b", removals(10_020))).take(10))
+                .singleElement()
+                .satisfies(row -> {
+                    assertThat(row.event().cause()).isEqualTo("withdrawn");
+                    assertThat(row.members()).containsExactly("a", "b");
+                });
+    }
+
     private static List<String> rows(Part a, Part b) {
         return new HistoryMerge(Map.of("a", a, "b", b))
                 .take(10).stream()
@@ -30,10 +45,10 @@ class HistoryMergeTest {
 
     private static Part removals(long... atMillis) {
         return new Part(
-                Arrays.stream(atMillis).mapToObj(HistoryMergeTest::removal).toList(), 0, 0, null);
+                Arrays.stream(atMillis).mapToObj(each -> removal(each, "withdrawn")).toList(), 0, 0, null);
     }
 
-    private static Event removal(long atMillis) {
+    private static Event removal(long atMillis, String cause) {
         return new Event(
                 atMillis,
                 atMillis,
@@ -46,7 +61,7 @@ class HistoryMergeTest {
                 null,
                 null,
                 null,
-                "withdrawn",
+                cause,
                 null,
                 null,
                 null);

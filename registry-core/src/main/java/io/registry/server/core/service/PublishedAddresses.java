@@ -41,8 +41,7 @@ final class PublishedAddresses {
     Cause remove(InstanceKey address, DistroRecord<?> record, Cause cause) {
         boolean connection = record.kind() == ClientKind.CONNECTION;
         boolean imported = MirrorIds.isImports(record.client());
-        boolean expired =
-                connection && (cause == Cause.FORGOTTEN || cause == Cause.TIMED_OUT || cause == Cause.OMITTED);
+        boolean expired = connection && cause.isExpiry();
         if (records.computeIfPresent(address, (any, count) -> count == 1 ? null : count - 1) != null) {
             if (connection && !expired) {
                 endings.put(address, new Ending(record.version(), cause, imported));
