@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,8 +46,8 @@ class DistroReplicationIT {
     @Test
     void everyMemberAuditsTheCallerAndTheForwardingMember() {
         Http first = cluster.node(0).http();
-        for (int i = 0; i < MANY; i++) {
-            first.post("/v1/ns/instance", "serviceName", "recorded", "ip", "10.0.0." + i, "port", 80)
+        for (TestServer member : cluster.nodes()) {
+            first.post("/v1/ns/instance", "serviceName", "recorded", "ip", "10.0.0.1", "port", portOf(member))
                     .ok();
         }
         List<String> records = new ArrayList<>();
@@ -57,7 +58,8 @@ class DistroReplicationIT {
             Await.until(
                     "all of them are recorded",
                     SOON,
-                    () -> http.get(path, "serviceName", "recorded").ok().split("\"kind\":\"came\"").length == MANY + 1);
+                    () -> http.get(path, "serviceName", "recorded").ok().split("\"kind\":\"came\"").length
+                            == cluster.nodes().size() + 1);
             records.add(http.get(path, "serviceName", "recorded").ok());
         }
 
@@ -399,6 +401,17 @@ class DistroReplicationIT {
                             "registry_distro_peer_waiting",
                             "registry_distro_peer_lag_seconds");
         }
+    }
+
+    /** Returns a port whose calls the first member hands to this one. That depends on the members' random ports. */
+    private static int portOf(TestServer member) {
+        AtomicInteger port = new AtomicInteger();
+        Await.until(
+                "an address of " + member.address(),
+                SOON,
+                () -> responsible(cluster.node(0), Integer.toString(port.incrementAndGet()))
+                        .contains('"' + member.address() + '"'));
+        return port.get();
     }
 
     private static String responsible(TestServer node, String port) {
