@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the modules beside the client may name: of the client, what applications may, and of the server nothing. */
 @Tag("slow")
+@Tag("contract")
 class ArchitectureTest {
 
     /** A module and all the packages that it names. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were compiled against a release still link, and can tell what is not meant for them. */
 @Tag("slow")
+@Tag("contract")
 class PublicApiTest {
 
     private static PublicApi now;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The starter uses only the client's public API. */
 @Tag("slow")
+@Tag("contract")
 class ArchitectureTest {
 
     @Test

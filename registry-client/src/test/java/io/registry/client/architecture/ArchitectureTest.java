@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
+@Tag("contract")
 class ArchitectureTest {
 
     private static final String CLIENT = "io.registry.client";

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same seed must give the same run in any process, so the module has no source of its own for anything else. */
 @Tag("slow")
+@Tag("contract")
 class ArchitectureTest {
 
     private static final JavaClasses MODULE = new ClassFileImporter()

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and every exemption must still be needed.
  */
 @Tag("slow")
+@Tag("contract")
 class ArchitectureTest {
 
     private static final String SERVER = "io.registry.server.";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * To pin a new route, append its requests to that file without responses: the failure prints the lines to put in their place.
  */
 @Tag("slow")
+@Tag("contract")
 class PinnedResponsesTest {
 
     /** Nothing may expire while the script runs, and one lost client must be enough for a hold. */
