@@ -45,7 +45,12 @@ class HistoryMergeTest {
 
     private static Part removals(long... atMillis) {
         return new Part(
-                Arrays.stream(atMillis).mapToObj(each -> removal(each, "withdrawn")).toList(), 0, 0, null);
+                Arrays.stream(atMillis)
+                        .mapToObj(each -> removal(each, "withdrawn"))
+                        .toList(),
+                0,
+                0,
+                null);
     }
 
     private static Event removal(long atMillis, String cause) {
