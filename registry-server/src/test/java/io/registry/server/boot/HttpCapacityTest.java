@@ -91,10 +91,10 @@ class HttpCapacityTest {
 
         clients.open(2 * CONNECTIONS, text);
 
-        assertReservedPathsAnswer();
+        assertReservedPathsAnswer(server);
         Await.until("the oldest is closed", SOON, () -> RawConnections.isClosed(oldest));
         assertThat(clients.countOpen()).isLessThanOrEqualTo(CONNECTIONS);
-        awaitShortage("http-connections");
+        awaitShortage(server, "http-connections");
     }
 
     /** Together the bodies are several times the budget for all of them. */
@@ -155,26 +155,33 @@ class HttpCapacityTest {
         }
     }
 
+    /** On the shared server, the connections that other tests have left open could have a waiting request evicted. */
     @Test
     void requestsThatHoldAllThreadsDelayOnlyOtherClients() {
-        CompletableFuture<Boolean> resume = blockLoop(server);
-        List<Socket> writes;
-        try {
-            writes = IntStream.range(0, 3 * THREADS)
-                    .mapToObj(i -> clients.open(form("/v1/ns/instance?serviceName=s&ip=127.0.0.9&port=" + (i + 1), 0)))
-                    .toList();
+        try (TestServer own = TestServer.start("--server.tomcat.threads.max=" + THREADS);
+                RawConnections writers = new RawConnections(own.port())) {
+            // The first calls load classes, for which the writes need not wait.
+            assertReservedPathsAnswer(own);
+            CompletableFuture<Boolean> resume = blockLoop(own);
+            List<Socket> writes;
+            try {
+                writes = IntStream.range(0, 3 * THREADS)
+                        .mapToObj(i ->
+                                writers.open(form("/v1/ns/instance?serviceName=s&ip=127.0.0.9&port=" + (i + 1), 0)))
+                        .toList();
 
-            Await.until(
-                    "requests wait for a thread",
-                    SOON,
-                    () -> metric(server, "registry_limit_reached_total{resource=\"http-threads\"}") > 0);
-            assertReservedPathsAnswer();
-        } finally {
-            resume.complete(true);
+                Await.until(
+                        "requests wait for a thread",
+                        SOON,
+                        () -> metric(own, "registry_limit_reached_total{resource=\"http-threads\"}") > 0);
+                assertReservedPathsAnswer(own);
+            } finally {
+                resume.complete(true);
+            }
+
+            assertThat(writes).allSatisfy(write -> assertThat(head(write)).startsWith("HTTP/1.1 200"));
+            awaitShortage(own, "http-threads");
         }
-
-        assertThat(writes).allSatisfy(write -> assertThat(head(write)).startsWith("HTTP/1.1 200"));
-        awaitShortage("http-threads");
     }
 
     /** Each asks for more than its socket holds, and one of the four threads may wait for a reader. */
@@ -319,22 +326,22 @@ class HttpCapacityTest {
     }
 
     /** Each on a new connection, as a kubelet asks. */
-    private void assertReservedPathsAnswer() {
+    private static void assertReservedPathsAnswer(TestServer node) {
         for (String path : RESERVED) {
-            try (RawConnections probe = new RawConnections(server.port())) {
+            try (RawConnections probe = new RawConnections(node.port())) {
                 assertThat(head(probe.open(get(path)))).as(path).startsWith("HTTP/1.1 200");
             }
         }
     }
 
-    private static void awaitShortage(String resource) {
+    private static void awaitShortage(TestServer node, String resource) {
         Await.until(
                 "a problem names " + resource,
                 SOON,
-                () -> send(server, "GET", PROBLEMS).body().contains(resource));
-        assertThat(server.log()).contains("resource=" + resource);
-        assertThat(metric(server, "registry_problems{kind=\"at-limit\"}")).isPositive();
-        assertThat(metric(server, "registry_http_connections")).isPositive();
+                () -> send(node, "GET", PROBLEMS).body().contains(resource));
+        assertThat(node.log()).contains("resource=" + resource);
+        assertThat(metric(node, "registry_problems{kind=\"at-limit\"}")).isPositive();
+        assertThat(metric(node, "registry_http_connections")).isPositive();
     }
 
     private static double metric(TestServer node, String series) {
