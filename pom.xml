@@ -86,7 +86,7 @@
 
     <spring-boot.version>4.1.3</spring-boot.version>
     <!-- Tomcat has patch releases more often than Spring Boot. Never let it fall behind the one that Boot names. -->
-    <tomcat.version>11.0.29</tomcat.version>
+    <tomcat.version>11.0.30</tomcat.version>
     <spring-cloud-commons.version>5.0.5</spring-cloud-commons.version>
     <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
     <spring-cloud-openfeign.version>5.0.4</spring-cloud-openfeign.version>

@@ -3,9 +3,9 @@ package io.registry.server.http.servlet;
 import io.registry.server.http.Response;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
+import java.util.Map;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.valves.ValveBase;
-import org.apache.coyote.AbstractProtocol;
 
 /**
  * Replaces Tomcat's bare page for a request that it cannot parse with the likely causes. Tomcat's own message is not
@@ -22,6 +22,9 @@ public final class MalformedRequests extends ValveBase {
 
     private static final Response STOPPING = Response.text(503, "server is stopping, please try again later!");
 
+    /** What replaces each status that Tomcat sets before it passes a request on. 414 is for a long request line. */
+    private static final Map<Integer, Response> REPLACEMENTS = Map.of(400, ADVICE, 414, ADVICE, 503, STOPPING);
+
     public MalformedRequests() {
         super(true);
     }
@@ -29,13 +32,11 @@ public final class MalformedRequests extends ValveBase {
     @Override
     public void invoke(Request request, org.apache.catalina.connector.Response response)
             throws IOException, ServletException {
-        if (response.getStatus() == ADVICE.status() && !request.isAsync() && response.setErrorReported()) {
+        Response replacement = REPLACEMENTS.get(response.getStatus());
+        if (replacement != null && !request.isAsync() && response.setErrorReported()) {
             response.setSuspended(false);
             response.setAppCommitted(false);
-            // A stopping Tomcat skips the headers, and then blames the request for having no Host.
-            boolean stopping = request.getConnector().getProtocolHandler() instanceof AbstractProtocol<?> protocol
-                    && protocol.isPaused();
-            ResponseWriter.write(stopping ? STOPPING : ADVICE, response);
+            ResponseWriter.write(replacement, response);
         } else {
             getNext().invoke(request, response);
         }
