@@ -99,6 +99,8 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
         List<Instance> consumers = instances(name.application(), keys.stream().filter(Dubbo::isConsumerRecord));
         int providing = onAllHosts(providers.stream());
         int notServing = onAllHosts(providers.stream().filter(each -> !ServiceView.takesTraffic(each)));
+        // Not by host, because a process can have one address as a provider and another as a consumer.
+        int processes = processes(Stream.concat(providers.stream(), consumers.stream()));
         return new Row(
                 name.namespaceId(),
                 name.application(),
@@ -107,7 +109,7 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                         .min(Comparator.naturalOrder())
                         .map(ServiceRow.State::externalName)
                         .orElse(null),
-                processes(Stream.concat(providers.stream(), consumers.stream())),
+                Math.max(processes, providing),
                 (int) provided.stream()
                         .filter(row -> Dubbo.isInterface(row.service().key()))
                         .count(),

@@ -81,6 +81,20 @@ class DubboCallsTest {
     }
 
     @Test
+    void providersWithDifferentProtocolsAreDifferentProcesses() {
+        String row = "admin/ns/catalog/applications?namespaceId=moving";
+        try (DubboProcess before = DubboProcess.connect(here, "moving", "desk", "127.71.10.1");
+                DubboProcess after = DubboProcess.connect(here, "moving", "desk", "127.71.10.2")) {
+            before.provides("m.Desk");
+            Map<String, String> triple = Map.of("dubbo", "2.0.2", "application", "desk", "protocol", "tri");
+            after.naming().register("providers:m.Desk::", NamingClient.instance(after.ip(), 50051, "metadata", triple));
+
+            here.await(row, "providers", "2");
+            assertThat(here.values(row, "processes")).containsExactly("2");
+        }
+    }
+
+    @Test
     void servicesAreGroupedFilteredAndFoundByApplication() {
         String groups = "admin/ns/catalog/applications?namespaceId=groups";
         here.register("mail", "127.71.1.9", "&namespaceId=groups");
