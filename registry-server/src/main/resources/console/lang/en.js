@@ -143,8 +143,8 @@ const texts = {
   problems: 'Problems',
   advice: 'What to do:',
   clientAt: '{0} at {1}',
-  ownClientLimit: "the client's property registry.max-message-bytes",
-  nacosClientLimit:
+  'limitSettings.declared': "the client's property registry.max-message-bytes",
+  'limitSettings.assumed':
     "both nacos-client's system property nacos.remote.client.grpc.maxinbound.message.size and the server's registry.limits.grpc-client-message",
   andOthers: '{0} and others',
   moreOfKind: 'And {0} more of this kind.',

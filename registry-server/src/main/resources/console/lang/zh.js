@@ -143,8 +143,8 @@ const texts = {
   problems: '问题',
   advice: '建议：',
   clientAt: '{0}（{1}）',
-  ownClientLimit: '客户端的属性 registry.max-message-bytes',
-  nacosClientLimit:
+  'limitSettings.declared': '客户端的属性 registry.max-message-bytes',
+  'limitSettings.assumed':
     'nacos-client 的系统属性 nacos.remote.client.grpc.maxinbound.message.size 和服务端的 registry.limits.grpc-client-message',
   andOthers: '{0} 等',
   moreOfKind: '另有 {0} 个同类问题。',

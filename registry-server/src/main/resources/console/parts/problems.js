@@ -43,12 +43,13 @@ function sentences({reason, subject, text, advice, values = {}}) {
   const place = [namespaceId !== 'public' && namespaceName(namespaceId), groupName !== 'DEFAULT_GROUP' && groupName]
     .filter(Boolean)
     .join(' / ');
+  const client = values.clientName && t('clientAt', values.clientName, values.clientAddress ?? '');
   /** @type {Record<string, string | undefined>} */
   const words = {
     ...values,
-    subject: reason === 'subscriber-behind' ? clientName(subject) : subject,
-    subscriber: clientName(values.subscriber),
-    settings: reason === 'list-too-large' ? limitSettings(values.settings) : values.settings,
+    subject: reason === 'subscriber-behind' && client ? client : subject,
+    subscriber: client ?? values.subscriber,
+    settings: term('limitSettings', values.limitSource, values.settings),
     service: place ? `${serviceName} (${place})` : serviceName,
     addresses: Number(values.count) > addresses.split(', ').length ? t('andOthers', addresses) : addresses,
     action: callName(action),
@@ -67,12 +68,6 @@ function sentences({reason, subject, text, advice, values = {}}) {
   ];
   return {text: parts.filter(Boolean).join(' '), advice: fill('advice'), lang: nothing};
 }
-
-/** The server sends "NAME at ADDRESS" for a client that has a name. */
-const clientName = (sent = '') => sent.replace(/^(.+) at (\S+)$/, (_, name, address) => t('clientAt', name, address));
-
-/** The server names the settings of one of two kinds of client, in English. */
-const limitSettings = (sent = '') => t(sent.includes('nacos-client') ? 'nacosClientLimit' : 'ownClientLimit');
 
 /** @param {Problem} problem */
 function target({kind, subject, values = {}}) {

@@ -36,14 +36,15 @@ public final class ListProblems implements ProblemSource {
         WithheldList lowest = Collections.min(
                 withheld, Comparator.comparingLong(each -> each.limit().bytes()));
         long count = withheld.stream().map(WithheldList::client).distinct().count();
-        String subscriber = SubscriberProblems.describe(clients, lowest.client());
+        SubscriberName subscriber = SubscriberName.of(clients, lowest.client());
         Map<String, ?> values = Map.of(
                 "service", lowest.service(),
                 "bytes", lowest.bytes(),
                 "limit", lowest.limit().bytes(),
                 "count", count,
-                "subscriber", subscriber,
+                "subscriber", subscriber.inEnglish(),
+                "limitSource", lowest.limit().declared() ? "declared" : "assumed",
                 "settings", lowest.limit().settings());
-        return Reason.LIST_TOO_LARGE.warning(lowest.service().toString(), values);
+        return Reason.LIST_TOO_LARGE.warning(lowest.service().toString(), subscriber.addTo(values));
     }
 }

@@ -5,7 +5,6 @@ import io.registry.distro.DistroProtocol;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.port.DistroClock;
-import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.ClientManager;
 import io.registry.server.core.client.ConnectionDetails;
@@ -51,12 +50,12 @@ public final class SubscriberProblems implements ProblemSource {
                 .filter(behind -> behind.sinceMillis() <= before)
                 .collect(Collectors.groupingBy(LaggingSubscription::client, LinkedHashMap::new, Collectors.toList()));
         byClient.forEach((client, behind) -> {
-            String name = describe(clients, client);
+            SubscriberName name = SubscriberName.of(clients, client);
             Map<String, ?> values = Map.of(
                     "service", behind.get(0).service(),
                     "count", behind.size());
             Problem problem = Reason.SUBSCRIBER_BEHIND
-                    .warning(name, values)
+                    .warning(name.inEnglish(), name.addTo(values))
                     .since(behind.get(0).sinceMillis());
             found.accept(RestrictedValue.APPLICATION.addTo(problem, inferredName(client)));
         });
@@ -75,16 +74,5 @@ public final class SubscriberProblems implements ProblemSource {
                 .forEach((service, publication) -> instances.add(new Published(
                         client.value(), service, publication.instances().get(0).instance())));
         return instances.isEmpty() ? "" : ApplicationNames.inferred(ApplicationNames.main(instances));
-    }
-
-    /** Returns a client's declared name, if any, and address; or its id if it has disconnected. */
-    static String describe(ClientManager clients, ClientId client) {
-        ConnectionDetails details = clients.details(client);
-        if (details == null) {
-            return client.value();
-        }
-        String name = ApplicationNames.declared(details.appName());
-        String address = details.address().apparent() + ":" + details.remotePort();
-        return name == null ? address : UntrustedText.sanitize(name) + " at " + address;
     }
 }
