@@ -3,7 +3,6 @@ package io.registry.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.BasicAuthenticator;
 import com.sun.net.httpserver.HttpServer;
@@ -15,6 +14,7 @@ import io.registry.client.stub.StubServer;
 import io.registry.proto.codec.Answers;
 import io.registry.proto.codec.ConfigAnswers;
 import io.registry.proto.payload.PayloadError;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.InetAddress;
@@ -67,7 +67,7 @@ class HostNamesTest {
     /** The socket keeps other programs from getting the port, where there is an address to spare for it. */
     @BeforeEach
     void choosePort() throws IOException {
-        if (isThere("127.0.0.5")) {
+        if (Loopback.has("127.0.0.5")) {
             port = silent("127.0.0.5").getLocalPort();
         } else {
             try (ServerSocket free = silent("127.0.0.1")) {
@@ -324,29 +324,15 @@ class HostNamesTest {
         }
     }
 
-    /** Of 127.0.0.0/8, a Mac has only 127.0.0.1. */
-    private static void assumeThere(String ip) {
-        assumeTrue(isThere(ip), "needs the loopback address " + ip);
-    }
-
-    private static boolean isThere(String ip) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getAllByName(ip)[0], 0));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     private ServerSocket silent(String ip) throws IOException {
-        assumeThere(ip);
+        Loopback.assume(ip);
         ServerSocket socket = new ServerSocket(port, 50, InetAddress.getAllByName(ip)[0]);
         servers.add(socket);
         return socket;
     }
 
     private StubServer grpc(String ip) {
-        assumeThere(ip);
+        Loopback.assume(ip);
         StubServer server = StubServer.start(ip, port);
         servers.add(server);
         server.answer(request -> request.type().equals("ConfigQueryRequest") ? ConfigAnswers.absent() : null);
@@ -354,7 +340,7 @@ class HostNamesTest {
     }
 
     private HttpServer http(String ip, int status, String body) throws IOException {
-        assumeThere(ip);
+        Loopback.assume(ip);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(ip)[0], port), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();

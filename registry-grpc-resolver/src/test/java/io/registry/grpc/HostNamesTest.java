@@ -1,14 +1,11 @@
 package io.registry.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.registry.api.model.Instance;
+import io.registry.testing.Loopback;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,7 +36,7 @@ class HostNamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"round_robin", "pick_first"})
     void aHostThatMovesIsFoundAgain(String policy) throws IOException {
-        assumeTrue(isThere("127.0.0.3"), "needs the loopback address 127.0.0.3");
+        Loopback.assume("127.0.0.3");
         hosts("127.0.0.1 backend.test");
         naming.list(named);
         ManagedChannel channel = channels.open(policy);
@@ -77,15 +74,6 @@ class HostNamesTest {
 
         Channels.awaitAnswer(channel, "other");
         Channels.awaitAnswer(channel, "first");
-    }
-
-    private static boolean isThere(String ip) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getAllByName(ip)[0], 0));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private static void hosts(String... lines) throws IOException {

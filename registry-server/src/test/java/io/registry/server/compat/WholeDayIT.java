@@ -20,6 +20,7 @@ import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestDirectory;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -114,7 +115,7 @@ class WholeDayIT {
     @BeforeEach
     void startTheRelease() throws IOException, LDAPException {
         Program.assume("haproxy");
-        assumeTrue(LoopbackNetwork.isThere("127.0.0.2"), "needs all loopback addresses");
+        assumeTrue(Loopback.has("127.0.0.2"), "needs all loopback addresses");
         Path released = ReleasedServer.startScript(RELEASE);
         directory = new TestDirectory();
         directory.person(USER, "dev");

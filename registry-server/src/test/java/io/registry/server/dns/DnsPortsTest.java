@@ -9,7 +9,7 @@ import io.registry.api.model.Instance;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -248,7 +248,7 @@ class DnsPortsTest {
     }
 
     private Socket connect(InetAddress from) throws IOException {
-        LoopbackNetwork.assume(from.getHostAddress());
+        Loopback.assume(from.getHostAddress());
         Socket socket = new Socket();
         sockets.add(socket);
         socket.setReceiveBufferSize(64 << 10);

@@ -12,7 +12,7 @@ import io.registry.server.testkit.Program;
 import io.registry.server.testkit.ReverseProxy;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +53,7 @@ class PlannedStopIT {
     @BeforeEach
     void start() throws IOException {
         Program.assume("haproxy");
-        assumeTrue(LoopbackNetwork.isThere("127.0.0.2"), "needs all loopback addresses");
+        assumeTrue(Loopback.has("127.0.0.2"), "needs all loopback addresses");
         cluster = TestCluster.forkApart(3);
         proxy = ReverseProxy.haproxy(directory, port, ReverseProxy.recipe("haproxy", port, cluster.nodes()));
     }

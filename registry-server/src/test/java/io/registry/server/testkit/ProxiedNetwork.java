@@ -1,10 +1,8 @@
 package io.registry.server.testkit;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.registry.server.testkit.network.HostNetwork;
-import io.registry.server.testkit.network.LoopbackNetwork;
 import io.registry.server.testkit.network.Place;
+import io.registry.testing.Loopback;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -24,7 +22,7 @@ public final class ProxiedNetwork implements HostNetwork {
 
     /** Skips the test where the system has 127.0.0.1 only. */
     public ProxiedNetwork() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
+        Loopback.assume(HIDDEN);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,7 +104,7 @@ public final class SdkConnection implements AutoCloseable {
      * @param port the HTTP port; the gRPC port is this plus 1000
      */
     public static SdkConnection openFrom(String localIp, int port) {
-        LoopbackNetwork.assume(localIp);
+        Loopback.assume(localIp);
         InetSocketAddress local = new InetSocketAddress(localIp, 0);
         return new SdkConnection(channel("127.0.0.1", port + 1000)
                 .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {

@@ -15,7 +15,7 @@ import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CallerAddressTest {
 
     private static final Duration WAIT = Duration.ofSeconds(20);
-    private static final String PROXY = LoopbackNetwork.isThere("127.1.0.200") ? "127.1.0.200" : "127.0.0.1";
+    private static final String PROXY = Loopback.has("127.1.0.200") ? "127.1.0.200" : "127.0.0.1";
     private static final String CLIENT = "127.2.0.9";
     private static final String EAST = "127.1.0.1";
     private static final String WEST = "127.2.0.1";

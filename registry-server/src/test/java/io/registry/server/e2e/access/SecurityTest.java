@@ -8,7 +8,7 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.TestServer;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.DatagramPacket;
@@ -242,7 +242,7 @@ class SecurityTest {
     /** Whatever address a caller names: pushes go to the one that it calls from. */
     @Test
     void noClientGetsPushesThatItDidNotRequest() throws IOException {
-        LoopbackNetwork.assume("127.0.0.2");
+        Loopback.assume("127.0.0.2");
         try (DatagramSocket victim = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
             victim.setSoTimeout(1_500);
             server.http()

@@ -1,7 +1,6 @@
 package io.registry.server.e2e.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.api.NamingService;
 import io.registry.client.RegistryClient;
@@ -10,8 +9,8 @@ import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import io.registry.server.testkit.network.LoopbackNetwork;
 import io.registry.server.testkit.network.Place;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -55,7 +54,7 @@ class MemberAddressesTest {
 
     @Test
     void publishedPortsFollowTheAdvertisedOneAndAClosedOneIsNamed() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
+        Loopback.assume(HIDDEN);
         // Backwards, so that each member has another shift.
         for (int port : List.of(ports.get(2), ports.get(1), ports.get(0))) {
             int bound = Ports.free();
@@ -95,7 +94,7 @@ class MemberAddressesTest {
     @Test
     @Tag("long")
     void membersThatPublishOnlyTheirHttpPortKeepTheOthers() {
-        assumeTrue(LoopbackNetwork.isThere(HIDDEN), "needs the loopback address " + HIDDEN);
+        Loopback.assume(HIDDEN);
         List<String> hosts = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
         String members = hosts.stream().map(host -> host + ":" + ports.get(1)).collect(Collectors.joining(","));
         for (String host : hosts) {
@@ -112,7 +111,7 @@ class MemberAddressesTest {
 
     @Test
     void eachMemberMaySpellAnIpv6AddressInItsOwnWay() throws IOException {
-        assumeTrue(LoopbackNetwork.isThere("::1"), "needs the loopback address ::1");
+        Loopback.assume("::1");
         List<String> spellings = List.of("[::1]", "[0:0:0:0:0:0:0:1]", "[0000::0001]");
         for (int i = 0; i < 3; i++) {
             TestServer node = prepare("[::1]", ports.get(i));

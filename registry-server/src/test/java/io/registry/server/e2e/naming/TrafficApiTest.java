@@ -10,7 +10,7 @@ import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import io.registry.server.testkit.network.LoopbackNetwork;
+import io.registry.testing.Loopback;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -193,7 +193,7 @@ class TrafficApiTest {
 
     /** Returns an address to call from. Where this machine lacks the wanted one, 127.0.0.1 joins the zone. */
     private String inTheEast(String wanted) {
-        if (LoopbackNetwork.isThere(wanted)) {
+        if (Loopback.has(wanted)) {
             return wanted;
         }
         admin.put(ZONE, "name", "east", "networks", "127.61.0.0/16,127.0.0.1/32")

@@ -1,11 +1,6 @@
 package io.registry.server.testkit.network;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import io.registry.testing.Loopback;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -30,7 +25,7 @@ public final class LoopbackNetwork implements HostNetwork {
 
     /** @param freePort finds an HTTP port with free derived ports, another one each time */
     public LoopbackNetwork(IntSupplier freePort) {
-        this(freePort, isThere("127.0.0.2"));
+        this(freePort, Loopback.has("127.0.0.2"));
     }
 
     /** Makes one with all nodes at 127.0.0.1, each with ports of its own. */
@@ -93,20 +88,5 @@ public final class LoopbackNetwork implements HostNetwork {
 
     private UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException(description());
-    }
-
-    /** Skips the test if this machine lacks an address. Of 127.0.0.0/8, a Mac has only 127.0.0.1. */
-    public static void assume(String host) {
-        assumeTrue(isThere(host), "needs the loopback address " + host);
-    }
-
-    /** Returns whether this machine has an address. */
-    public static boolean isThere(String host) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getByName(host), 0));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }
