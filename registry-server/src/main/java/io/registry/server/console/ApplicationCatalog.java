@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,16 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
             int serving,
             int unhealthy,
             @Nullable ServiceRow service) {}
+
+    /** The two kinds are counted apart, because Dubbo and Spring Cloud can choose different addresses of one machine. */
+    private record Providers(List<Instance> ofInterfaces, List<Instance> ofApplication) {
+
+        int count(Predicate<Instance> chosen) {
+            return Math.max(
+                    onAllHosts(ofInterfaces.stream().filter(chosen)),
+                    onAllHosts(ofApplication.stream().filter(chosen)));
+        }
+    }
 
     private static final Comparator<Name> ORDER =
             Comparator.comparing(Name::namespaceId).thenComparing(Name::application);
@@ -94,13 +105,14 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                 .map(key -> ServiceRow.of(services.viewOrAbsent(key), outages))
                 .toList();
         boolean alone = keys.size() == 1 && keys.get(0).name().equals(name.application());
-        List<Instance> providers =
-                instances(name.application(), keys.stream().filter(key -> !Dubbo.isConsumerRecord(key)));
-        List<Instance> consumers = instances(name.application(), keys.stream().filter(Dubbo::isConsumerRecord));
-        int providing = onAllHosts(providers.stream());
-        int notServing = onAllHosts(providers.stream().filter(each -> !ServiceView.takesTraffic(each)));
+        Providers providers = new Providers(
+                instances(
+                        name.application(),
+                        keys.stream().filter(key -> Dubbo.isInterface(key) && !Dubbo.isConsumerRecord(key))),
+                instances(name.application(), keys.stream().filter(key -> !Dubbo.isInterface(key))));
+        int providing = providers.count(each -> true);
         // Not by host, because a process can have one address as a provider and another as a consumer.
-        int processes = processes(Stream.concat(providers.stream(), consumers.stream()));
+        int processes = processes(instances(name.application(), keys.stream()).stream());
         return new Row(
                 name.namespaceId(),
                 name.application(),
@@ -114,8 +126,8 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                         .filter(row -> Dubbo.isInterface(row.service().key()))
                         .count(),
                 providing,
-                providing - notServing,
-                onAllHosts(providers.stream().filter(each -> each.enabled() && !each.healthy())),
+                providing - providers.count(each -> !ServiceView.takesTraffic(each)),
+                providers.count(each -> each.enabled() && !each.healthy()),
                 alone ? ServiceRow.of(services.viewOrAbsent(keys.get(0)), outages) : null);
     }
 

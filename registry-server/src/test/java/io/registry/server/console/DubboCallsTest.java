@@ -95,6 +95,21 @@ class DubboCallsTest {
     }
 
     @Test
+    void aProcessCountsOnceIfItsInterfaceAndItsApplicationHaveDifferentAddresses() {
+        String row = "admin/ns/catalog/applications?namespaceId=cards";
+        try (DubboProcess process = DubboProcess.connect(here, "cards", "desk", "127.71.11.1")) {
+            process.naming().register("desk", NamingClient.instance("127.71.11.2", 8080));
+            Map<String, String> dubbo = Map.of("dubbo", "2.0.2", "application", "desk", "protocol", "dubbo");
+            process.naming()
+                    .register("providers:m.Desk::", NamingClient.instance(process.ip(), 20880, "metadata", dubbo));
+
+            here.await(row, "interfaces", "1");
+            assertThat(here.values(row, "processes")).containsExactly("1");
+            assertThat(here.values(row, "providers")).containsExactly("1");
+        }
+    }
+
+    @Test
     void servicesAreGroupedFilteredAndFoundByApplication() {
         String groups = "admin/ns/catalog/applications?namespaceId=groups";
         here.register("mail", "127.71.1.9", "&namespaceId=groups");
