@@ -3,11 +3,16 @@ package io.registry.server.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.driver.Host;
+import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,5 +69,36 @@ class TlsClientsIT {
             }
         }
         assertThat(server.log()).contains("certificate in use");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V1_4", "V2_2", "V2_3", "V2_4", "V2_5", "V3_0", "V3_1", "V3_2"})
+    @Tag("long")
+    void aClientLogsInWithTheOptionsOfTheManual(ClientVersion version) throws IOException {
+        String options = Files.readAllLines(Path.of("../docs/security.md")).stream()
+                .filter(line -> line.startsWith("-D") && line.contains("tls."))
+                .map(line ->
+                        line.replace("/etc/ca.pem", certificates.authority().toString()))
+                .collect(Collectors.joining(" "));
+        TestCertificates.Pair own = certificates.issue("for-" + version);
+        try (TestServer secured = TestServer.start(
+                        "--registry.access.clients=required",
+                        "--registry.tls.http=required",
+                        "--registry.tls.grpc=required",
+                        "--registry.tls.certificate=" + own.certificate(),
+                        "--registry.tls.private-key=" + own.key());
+                NacosClient client = NacosClient.start(
+                        version,
+                        Map.of("JAVA_TOOL_OPTIONS", options),
+                        "https://" + secured.address(),
+                        "username=nacos",
+                        "password=" + Administrator.PASSWORD)) {
+            client.register("shop", "orders", Host.of("127.0.0.1", 80));
+
+            Await.until(
+                    "it is listed",
+                    Duration.ofSeconds(20),
+                    () -> client.query("shop", "orders", "").size() == 1);
+        }
     }
 }
