@@ -39,7 +39,13 @@ public final class UnreadBodies extends ValveBase {
 
     /** HTTP/2 needs no header for a body: it ends the stream with the headers if none follows. */
     private static boolean announcesBody(Request request) {
-        long length = request.getContentLengthLong();
+        long length;
+        try {
+            length = request.getContentLengthLong();
+        } catch (IllegalArgumentException malformed) {
+            // Tomcat has refused the request for this header, and closes the connection without draining it.
+            return false;
+        }
         if (length >= 0) {
             return length > 0;
         }
@@ -78,6 +84,7 @@ public final class UnreadBodies extends ValveBase {
             // Tomcat treats the action as a server error and changes the status.
             response.setStatus(status);
             announceClose(request, response);
+            MalformedRequests.answerIfBodyIsBroken(inner);
         }
     }
 

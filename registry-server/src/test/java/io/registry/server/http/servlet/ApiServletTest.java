@@ -637,6 +637,22 @@ class ApiServletTest {
         }
     }
 
+    @Test
+    void aMalformedLengthGets400() throws IOException {
+        for (String length : List.of("", "-1", "x", "1\r\nContent-Length: 2")) {
+            assertThat(raw("PATCH", "/v1/ns/echo", FORM, "Content-Length: " + length, "", ""))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("malformed or oversized request line or headers");
+        }
+    }
+
+    @Test
+    void aMalformedChunkGets400() throws IOException {
+        assertThat(raw("PATCH", "/v1/ns/echo", FORM, "Transfer-Encoding: chunked", "", "3", "a=1", "zz", ""))
+                .startsWith("HTTP/1.1 400")
+                .endsWith("or valid chunks)\n");
+    }
+
     private static String unencoded(String text, Charset charset) {
         return new String(text.getBytes(charset), StandardCharsets.ISO_8859_1);
     }
