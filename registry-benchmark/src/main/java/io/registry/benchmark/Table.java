@@ -37,7 +37,8 @@ final class Table {
     }
 
     /** Marks the column's cells in all rows of the present scenario. */
-    void fail(String column, String message) {
+    void fail(String column, String reason) {
+        String message = column + ", " + scenario + ": " + reason;
         failures.add(new Failure(scenario, column, message));
         notes.add(message);
     }
