@@ -110,9 +110,11 @@ record ApplicationCatalog(ServiceManager services, Outages outages) {
                         name.application(),
                         keys.stream().filter(key -> Dubbo.isInterface(key) && !Dubbo.isConsumerRecord(key))),
                 instances(name.application(), keys.stream().filter(key -> !Dubbo.isInterface(key))));
+        List<Instance> consumers = instances(name.application(), keys.stream().filter(Dubbo::isConsumerRecord));
         int providing = providers.count(each -> true);
         // Not by host, because a process can have one address as a provider and another as a consumer.
-        int processes = processes(instances(name.application(), keys.stream()).stream());
+        int processes = processes(Stream.of(providers.ofInterfaces(), providers.ofApplication(), consumers)
+                .flatMap(List::stream));
         return new Row(
                 name.namespaceId(),
                 name.application(),
