@@ -30,12 +30,13 @@ class TlsClientsIT {
     private static Path directory;
 
     private static TestCertificates certificates;
+    private static TestCertificates.Pair own;
     private static TestServer server;
 
     @BeforeAll
     static void start() {
         certificates = TestCertificates.in(directory);
-        TestCertificates.Pair own = certificates.issue("server");
+        own = certificates.issue("server");
         server = TestServer.start(
                 "--registry.tls.grpc=optional",
                 "--registry.tls.certificate=" + own.certificate(),
@@ -80,7 +81,6 @@ class TlsClientsIT {
                 .map(line ->
                         line.replace("/etc/ca.pem", certificates.authority().toString()))
                 .collect(Collectors.joining(" "));
-        TestCertificates.Pair own = certificates.issue("for-" + version);
         try (TestServer secured = TestServer.start(
                         "--registry.access.clients=required",
                         "--registry.tls.http=required",
