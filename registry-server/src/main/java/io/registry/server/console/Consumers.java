@@ -260,10 +260,6 @@ final class Consumers {
                 : new Identity(endpoint.ip(), "", truncate(endpoint.app()), truncate(endpoint.agent()), "udp");
     }
 
-    static String describe(String name, String ip) {
-        return name.isEmpty() ? ip : name + " at " + ip;
-    }
-
     static String truncate(String name) {
         return name.length() <= NAME_MAX ? name : name.substring(0, NAME_MAX);
     }
@@ -323,7 +319,8 @@ final class Consumers {
             Boolean holds = sought == null ? null : holds(state, current && isMirror(who));
             String doubt = query.holdersOnly() && current ? doubt(state, who, holds) : null;
             if (doubt != null) {
-                String name = describe(Applications.shown(who.application(), inferred(state, who)), who.ip());
+                String name = ApplicationNames.withAddress(
+                        Applications.shown(who.application(), inferred(state, who)), who.ip());
                 unconfirmed.merge(doubt, new Unconfirmed(doubt, 1, List.of(name)), Unconfirmed::plus);
             }
             if ((query.behindOnly() && current) || (query.holdersOnly() && Boolean.FALSE.equals(holds))) {

@@ -1,6 +1,7 @@
 package io.registry.server.console;
 
 import io.registry.server.core.query.Page;
+import io.registry.server.diagnostics.ApplicationNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
         if (holders.totalCount() > excused) {
             String example = holders.pageItems().stream()
                     .findFirst()
-                    .map(row -> ", such as " + Consumers.describe(row.shownName(), row.ip()) + " for "
+                    .map(row -> ", such as " + ApplicationNames.withAddress(row.shownName(), row.ip()) + " for "
                             + row.service().serviceName())
                     .orElse("");
             return new DrainVerdict(false, "subscribers that have it: " + holders.totalCount() + example);

@@ -31,6 +31,11 @@ public final class ApplicationNames {
         return sent.isBlank() || sent.equals("unknown") ? null : sent;
     }
 
+    /** Returns how an English sentence names a client: by its address alone if the name is null or empty. */
+    public static String withAddress(@Nullable String name, String address) {
+        return name == null || name.isEmpty() ? address : name + " at " + address;
+    }
+
     /** Returns the instance that names a process which has registered these, at least one. */
     public static Published main(Collection<Published> instances) {
         return Collections.min(instances, NAMING);

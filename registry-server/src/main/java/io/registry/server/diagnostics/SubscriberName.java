@@ -29,7 +29,7 @@ record SubscriberName(@Nullable String declared, String address) {
     }
 
     String inEnglish() {
-        return declared == null ? address : declared + " at " + address;
+        return ApplicationNames.withAddress(declared, address);
     }
 
     /** Returns the values of a problem with the two parts, which the console joins in the reader's language. */
