@@ -200,7 +200,7 @@ public final class Benchmark implements Callable<Integer> {
         } catch (BenchmarkException e) {
             show(server.name() + ": " + CONNECTING + " failed: " + e.getMessage());
             table.enter(CONNECTING);
-            table.fail(server.name(), e.getMessage());
+            table.fail(server.name(), e);
             return Optional.empty();
         }
         try (Clients clients = new Clients(target, "naming")) {

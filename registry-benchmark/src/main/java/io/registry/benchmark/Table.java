@@ -37,8 +37,8 @@ final class Table {
     }
 
     /** Marks the column's cells in all rows of the present scenario. */
-    void fail(String column, String reason) {
-        String message = column + ", " + scenario + ": " + reason;
+    void fail(String column, BenchmarkException cause) {
+        String message = column + ", " + scenario + ": " + cause.getMessage();
         failures.add(new Failure(scenario, column, message));
         notes.add(message);
     }

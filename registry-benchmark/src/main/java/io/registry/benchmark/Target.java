@@ -49,7 +49,7 @@ record Target(
             return true;
         } catch (BenchmarkException e) {
             show(step + " failed: " + e.getMessage());
-            table.fail(server.name(), e.getMessage());
+            table.fail(server.name(), e);
             return false;
         }
     }
