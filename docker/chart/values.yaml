@@ -12,7 +12,8 @@ clusterDomain: cluster.local
 # Who must log in: open, report or required. registry.access.clients in settings replaces it.
 accessMode: required
 
-# A Secret with the keys cluster-secret and, optionally, admin-password. Without one, the chart generates a Secret and keeps it.
+# A Secret with the keys cluster-secret and, optionally, admin-password and token-keys. The last lets logins survive a restore.
+# Without one, the chart generates a Secret and keeps it.
 # Name one where the chart is rendered without access to the cluster, as by Argo CD: each rendering would make new values.
 existingSecret: ""
 

@@ -11,4 +11,8 @@ metadata:
 data:
   cluster-secret: {{ get $before "cluster-secret" | default (randAlphaNum 43 | b64enc) | quote }}
   admin-password: {{ get $before "admin-password" | default (randAlphaNum 24 | b64enc) | quote }}
+  {{- /* A running cluster has generated keys, and would fail calls while its members switch to this one. */}}
+  {{- if or (hasKey $before "token-keys") (and .Release.IsInstall (not $before)) }}
+  token-keys: {{ get $before "token-keys" | default (randAlphaNum 48 | b64enc) | quote }}
+  {{- end }}
 {{- end }}

@@ -4,6 +4,8 @@
 {{- $domain := printf "%s-peers.$(POD_NAMESPACE).svc.%s" $name .Values.clusterDomain }}
 {{- $secret := .Values.existingSecret | default $name }}
 {{- $tls := .Values.tls }}
+{{- $ownKeys := false }}
+{{- range .Values.env }}{{ if regexMatch "^(REGISTRY_ACCESS_TOKEN_?KEYS|NACOS_AUTH_TOKEN)$" .name }}{{ $ownKeys = true }}{{ end }}{{ end }}
 {{- $needsTmp := true }}
 {{- range .Values.volumeMounts }}{{ if eq (clean .mountPath) "/tmp" }}{{ $needsTmp = false }}{{ end }}{{ end -}}
 apiVersion: apps/v1
@@ -90,6 +92,10 @@ spec:
             {{- end }}
             - name: REGISTRY_ACCESS_ADMIN_PASSWORD
               valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: admin-password, optional: true}}
+            {{- if not $ownKeys }}
+            - name: REGISTRY_ACCESS_TOKEN_KEYS
+              valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: token-keys, optional: true}}
+            {{- end }}
             {{- if $tls.secret }}
             {{- $betweenMembers := and $clustered (ne $tls.cluster "off") }}
             - {name: REGISTRY_TLS_HTTP, value: {{ quote $tls.http }}}

@@ -75,6 +75,7 @@ class ChartInstallIT {
     @Test
     void refusesAScaleDownThatLeavesNoMajority() {
         host.run("helm install five docker/chart --set replicas=5");
+        String keys = namespace.secret("five", "token-keys");
         ready("five-2", "five-3", "five-4");
 
         assertRefused("five --set replicas=1", "between a standalone server and a cluster");
@@ -82,6 +83,7 @@ class ChartInstallIT {
 
         ready("five-0");
         host.run("helm upgrade five docker/chart --set replicas=3");
+        assertThat(namespace.secret("five", "token-keys")).isEqualTo(keys);
     }
 
     @Test
@@ -101,6 +103,7 @@ class ChartInstallIT {
                 .doesNotContain("PodSecurity");
 
         assertThat(namespace.secret("old", "admin-password")).isEqualTo(password);
+        assertThat(namespace.get("secret/old").required("data").propertyNames()).doesNotContain("token-keys");
         host.run("helm rollback old");
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -98,6 +99,20 @@ class ChartTest {
         assertThat(run.out())
                 .contains("admin-password: ")
                 .doesNotContain("REGISTRY_CLUSTER_", "REGISTRY_TLS_CLUSTER", "ca.crt");
+    }
+
+    @Test
+    void aNewInstallationGetsAKeyForItsLogins() throws Exception {
+        Run run = template("{}");
+        byte[] setting = Base64.getDecoder()
+                .decode(at(run.the("Secret"), "data", "token-keys").toString());
+
+        assertThat(Base64.getDecoder().decode(setting)).hasSizeGreaterThanOrEqualTo(32);
+        assertThat(run.out()).contains("key: token-keys, optional: true");
+        assertThat(template("env: [{name: REGISTRY_ACCESS_TOKEN_KEYS, value: mine}]")
+                        .out())
+                .containsOnlyOnce("REGISTRY_ACCESS_TOKEN_KEYS")
+                .doesNotContain("key: token-keys");
     }
 
     @Test
