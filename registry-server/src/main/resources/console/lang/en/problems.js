@@ -53,6 +53,9 @@ export default {
     'Start every member, with the same list of members and the same secret, and open their Raft ports to each other.',
   'text.joining': '{subject} is waiting to be added to the cluster of {members}.',
   'advice.joining': 'On a member, open Cluster and add {address}.',
+  'text.awaiting-restore': '{subject} awaits the restore of a backup, and serves no client until that has finished.',
+  'advice.awaiting-restore':
+    "Run 'registry restore FILE' against any member, or repeat it if it was interrupted. To go on without a backup, start all members without registry.backup.await-restore.",
   'text.removed': '{subject} is no longer a member of its cluster.',
   'advice.removed': 'Stop it, or start it with a new data directory and add it again.',
   'text.paused': '{subject} was paused and is catching up with the others.',
@@ -257,6 +260,10 @@ export default {
   'text.login-expired': '{count} from {subject}. The last: {action}, with a login or token that has expired.',
   'advice.login-expired':
     'The password may be right, but the caller did not log in again. nacos-client 3.0.0 to 3.1.0 has this fault on one or two CPUs: start it with -DclientWorkerThreadCount=4, or upgrade it to 3.1.1. If the caller uses an API token, give it a new one.',
+  'text.login-of-other-key':
+    '{count} from {subject}. The last: {action}, with a login that this cluster has not signed.',
+  'advice.login-of-other-key':
+    'If this cluster was restored, has new keys or has taken the address of a Nacos, restart the application, providers first: nacos-client before 2.5 keeps its old login for hours. Otherwise give all members the same registry.access.token-keys.',
   'text.logins-fail': 'Logins with one user name fail from {count} addresses: {addresses}.',
   'advice.logins-fail':
     'Correct the password in these applications, or remove a login that came with a sample project.',

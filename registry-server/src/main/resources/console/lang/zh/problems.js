@@ -52,6 +52,9 @@ export default {
   'advice.forming': '请使用相同的节点列表和密钥启动所有节点，并相互开放 Raft 端口。',
   'text.joining': '{subject} 正在等待加入 {members} 所在的集群。',
   'advice.joining': '请在任一节点的“集群”页面添加 {address}。',
+  'text.awaiting-restore': '{subject} 正在等待恢复备份，恢复完成前不为任何客户端提供服务。',
+  'advice.awaiting-restore':
+    '请对任一节点运行 registry restore FILE；如果恢复曾被中断，请重新运行。若不使用备份，请去掉 registry.backup.await-restore 后重启所有节点。',
   'text.removed': '{subject} 已不再是集群成员。',
   'advice.removed': '请将其停止，或使用新的数据目录启动后重新添加。',
   'text.paused': '{subject} 曾发生停顿，正在追赶其他节点。',
@@ -163,6 +166,9 @@ export default {
   'text.login-expired': '来自 {subject} 的 {count} 次调用被拒绝，最近一次：{action}，其登录或令牌已过期。',
   'advice.login-expired':
     '密码可能是正确的，但调用方没有重新登录。nacos-client 3.0.0 至 3.1.0 在只有一两个 CPU 时有此缺陷：请用 -DclientWorkerThreadCount=4 启动，或升级到 3.1.1。如果调用方使用 API 令牌，请为它换一个新令牌。',
+  'text.login-of-other-key': '来自 {subject} 的 {count} 次调用被拒绝，最近一次：{action}，其登录不是本集群签发的。',
+  'advice.login-of-other-key':
+    '如果本集群刚从备份恢复、更换了密钥或接管了 Nacos 的地址，请重启该应用，先重启服务提供者：2.5 之前的 nacos-client 会沿用旧的登录数小时。否则，请为所有节点设置相同的 registry.access.token-keys。',
   'text.logins-fail': '有 {count} 个地址使用同一用户名登录失败：{addresses}。',
   'advice.logins-fail': '请修正这些应用的密码，或删除示例项目自带的登录配置。',
   'text.state-limit':

@@ -178,12 +178,12 @@ public final class Tokens {
         Matcher named = HEADER.matcher(head);
         if (!named.matches()) {
             boolean ours = head.contains("\"HS256\"");
-            return Identity.unknown(ours ? "Invalid signature" : "unsupported signature algorithm");
+            return Identity.unknown(ours ? RegistryEvent.Refused.OTHER_KEY : RegistryEvent.Refused.OTHER_ALGORITHM);
         }
         long now = wallMillis.getAsLong();
         SigningKey key = key(named.group(1), now);
         if (key == null || !MessageDigest.isEqual(signature(key, token.substring(0, second)), signature)) {
-            return Identity.unknown("Invalid signature");
+            return Identity.unknown(RegistryEvent.Refused.OTHER_KEY);
         }
         Matcher claims = PAYLOAD.matcher(new String(payload, StandardCharsets.UTF_8));
         if (!claims.matches()) {

@@ -111,7 +111,8 @@ record NodeAuth(
         Path passwordFile = properties.dataDir().toAbsolutePath().normalize().resolve("admin-password");
         AdminBootstrap bootstrap = new AdminBootstrap(
                 store,
-                log,
+                // The other log takes no write while a restore is awaited, which needs an administrator.
+                state.raft(),
                 passwords,
                 secrets,
                 settings.adminPassword(),

@@ -243,12 +243,17 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 properties.dataDir(),
                 properties.raft().diskReserve(),
                 properties.heap().restore(context.log().stateBytesMax()),
-                properties.backups());
+                properties.backups(),
+                properties.access().config().clients() == AccessConfig.Login.REQUIRED
+                        && properties.access().keys().isEmpty());
         // A restore bypasses the size limit: it keeps all that the backup holds.
         Restore restore = new Restore(
                 raft,
                 context.core().local().store(),
-                properties.limits().configuration().history().bytes());
+                properties.limits().configuration().history().bytes(),
+                id -> raft.membership().members().stream()
+                        .anyMatch(member -> member.id().value().equals(id)),
+                base.clock()::wallMillis);
         Supplier<BackupSource> source = () -> new BackupSource(
                 base.clock().wallMillis(),
                 properties.cluster().name(),

@@ -206,8 +206,14 @@ final class RegistryNode {
         return grpc.port();
     }
 
-    /** Opens the ports while the state loads, and returns when clients are served. After a failure, call {@link #stop}. */
+    /**
+     * Opens the ports while the state loads, and returns when clients are served or a restore is awaited.
+     * After a failure, call {@link #stop}.
+     */
     void start() throws IOException {
+        if (properties.awaitRestore()) {
+            readiness().awaitRestore();
+        }
         diagnostics.audit().start("incarnation " + base.identity().starts());
         CompletableFuture<@Nullable Void> loaded = state.load();
         closers.push(() -> StopSteps.await("leave the cluster", SCALE_DOWN_TIMEOUT, state.raft()::leaveIfScaledDown));
@@ -229,9 +235,23 @@ final class RegistryNode {
         openGrpc();
         state.awaitLoaded(loaded);
         placeholders.checkAdministrator();
-        features.beforeServing();
-        serve();
-        closers.push(this::withdraw);
+        setUpAdministrator();
+        // Ratis creates its files with the umask.
+        PrivateFiles.closeContents(properties.dataDir());
+        if (properties.awaitRestore()) {
+            RestoreWait wait = new RestoreWait(
+                    core().local().store(),
+                    readiness(),
+                    base.clock()::wallMillis,
+                    base.threads().scheduler("registry-restore-wait", 1),
+                    this::serve);
+            wait.start();
+            closers.push(this::withdraw);
+            closers.push(wait::close);
+        } else {
+            serve();
+            closers.push(this::withdraw);
+        }
         if (properties.readyFile() != null) {
             ReadyFile file = new ReadyFile(properties.readyFile(), readiness()::isReady);
             file.start(base.threads().scheduler("registry-ready-file", 1));
@@ -278,9 +298,7 @@ final class RegistryNode {
     }
 
     private void serve() {
-        setUpAdministrator();
-        // Ratis creates its files with the umask.
-        PrivateFiles.closeContents(properties.dataDir());
+        features.beforeServing();
         readiness().enter(Readiness.Phase.UP);
         features.serving();
         state.raft().membership().listen(changed -> leaveIfRemoved());

@@ -115,7 +115,7 @@ final class ReplicatedState {
         MemberHosts hosts = new MemberHosts(threads.memberNames(), InetAddress::getByName);
         // Raft also defines the membership.
         raft = raftLog(base, local, hosts);
-        log = new BoundedLog(raft, local.store(), limits.persistentBytes());
+        log = new BoundedLog(raft, local.store(), limits.persistentBytes(), local.readiness()::awaitsRestore);
 
         peers = peerChannel(base, loop, raft.membership(), hosts, datum);
         local.readiness().followLog(this::staleness);

@@ -29,7 +29,9 @@ final class StartLines {
         AccessSettings access = properties.access();
         boolean alone = properties.cluster().alone();
         String host = ClusterSettings.hostOf(address);
-        LOG.info("serving: http={}:{} grpc={}:{} data={}", host, httpPort, host, node.sdkPort(), properties.dataDir());
+        String state = node.core().local().readiness().awaitsRestore() ? "listening" : "serving";
+        LOG.info(
+                "{}: http={}:{} grpc={}:{} data={}", state, host, httpPort, host, node.sdkPort(), properties.dataDir());
         LOG.info(
                 "console: {}://{}:{}{}/",
                 properties.tls().http() ? "https" : "http",

@@ -32,6 +32,9 @@ final class StartProgress {
     /** Returns null once the node has started. Not polled like other problems, so that it ends with the start. */
     @Nullable
     Problem problem() {
+        if (readiness.phase() == Readiness.Phase.AWAITING_RESTORE) {
+            return starting(Reason.AWAITING_RESTORE, Map.of());
+        }
         if (readiness.phase() != Readiness.Phase.STARTING) {
             return null;
         }

@@ -25,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,8 +41,17 @@ abstract class BackupCommands implements Subcommand {
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
     private static final int CHUNK = 1 << 16;
 
-    @Parameters(paramLabel = "FILE", description = "The backup.")
+    private static final String LOGINS_END = "warning: applications must log in, and no backup holds the keys that sign"
+            + " their logins. After a restore, restart those with nacos-client before 2.5 (as in Spring Cloud Alibaba up to"
+            + " 2023.0.3.3) or with Nacos's Go client, providers first. To avoid that, keep the keys in"
+            + " registry.access.token-keys";
+
+    @Parameters(paramLabel = "FILE", description = "The backup, or - for a pipe.")
     Path file = Path.of("");
+
+    boolean isStandardStream() {
+        return file.toString().equals("-");
+    }
 
     @Override
     public boolean printsReport() {
@@ -52,7 +63,9 @@ abstract class BackupCommands implements Subcommand {
         return 1;
     }
 
-    @Command(description = "Saves the persistent state of a running cluster in a new file.")
+    @Command(
+            description =
+                    "Saves the persistent state of a running cluster in a new file, or writes it to standard output.")
     static final class Backup extends BackupCommands {
 
         @Option(names = "--allow-stale", description = "Also from a member that has no majority.")
@@ -62,40 +75,67 @@ abstract class BackupCommands implements Subcommand {
         private ServerOptions options = new ServerOptions();
 
         @Override
+        public boolean printsReport() {
+            return !isStandardStream();
+        }
+
+        @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             // A usage error has its own exit code, so it comes first.
             options.addresses(terminal);
-            if (Files.exists(file)) {
-                throw nameTaken();
-            }
-            if (!Files.isDirectory(directory())) {
-                throw new CommandFailure(file + ": no such directory (expected: a new file in an existing directory)");
-            }
+            checkTarget(terminal);
+            Consumer<String> report = isStandardStream() ? terminal::note : terminal::print;
+            RemoteServer server = options.logIn(terminal);
             Call call = Call.get(OPS + "backup").withTimeout(ANSWER_MAX);
-            Endpoint.Download download =
-                    options.logIn(terminal).download(allowStale ? call.with("allowStale", true) : call);
-            Path temporary = Files.createTempFile(directory(), file.getFileName() + ".", ".tmp");
+            Endpoint.Download download = server.download(allowStale ? call.with("allowStale", true) : call);
+            Path temporary = isStandardStream()
+                    ? temporaryFile()
+                    : Files.createTempFile(directory(), file.getFileName() + ".", ".tmp");
             try (InputStream in = download.body()) {
-                save(terminal, in, download.length(), temporary);
-                keep(terminal, temporary);
+                save(report, in, download.length(), temporary);
+                List<String> summary = verify(temporary);
+                deliver(terminal, temporary);
+                warnOfLogins(report, server);
+                summary.forEach(report);
                 return 0;
             } finally {
                 Files.deleteIfExists(temporary);
             }
         }
 
+        private void checkTarget(Terminal terminal) throws CommandFailure {
+            if (isStandardStream()) {
+                if (terminal.attached().contains(Terminal.Channel.OUT)) {
+                    throw new CommandFailure("-: standard output is a terminal (expected: a pipe or a file)");
+                }
+            } else if (Files.exists(file)) {
+                throw nameTaken();
+            } else if (!Files.isDirectory(directory())) {
+                throw new CommandFailure(file + ": no such directory (expected: a new file in an existing directory)");
+            }
+        }
+
         /** A download that fits its checksum is whole, even if it has records that only a newer version knows. */
-        private void keep(Terminal terminal, Path download) throws IOException {
+        private List<String> verify(Path download) throws IOException {
             try {
-                BackupFile backup = BackupFile.check(download, file.toString());
-                rename(download);
-                show(terminal, backup);
+                return summary(BackupFile.check(download, file.toString()));
             } catch (UnusableBackupException unread) {
                 String checksum = BackupFile.checksum(download).orElseThrow(() -> unread);
+                return List.of(
+                        "warning: this version cannot read the backup, so run verify-backup with the server's: "
+                                + unread.getMessage(),
+                        whole(checksum));
+            }
+        }
+
+        private void deliver(Terminal terminal, Path download) throws IOException {
+            if (!isStandardStream()) {
                 rename(download);
-                terminal.print("warning: this version cannot read the backup, so run verify-backup with the server's: "
-                        + unread.getMessage());
-                showChecksum(terminal, checksum);
+                return;
+            }
+            Files.copy(download, terminal.out());
+            if (terminal.out().checkError()) {
+                throw new CommandFailure("cannot write to standard output");
             }
         }
 
@@ -110,14 +150,15 @@ abstract class BackupCommands implements Subcommand {
         }
 
         private CommandFailure nameTaken() {
-            return new CommandFailure(file + ": already exists (expected: the name of a new file)");
+            return new CommandFailure(file + ": already exists (expected: the name of a new file"
+                    + (Files.isRegularFile(file) ? ")" : ", or - for standard output)"));
         }
 
         private Path directory() {
             return file.toAbsolutePath().resolveSibling("");
         }
 
-        private static void save(Terminal terminal, InputStream in, long length, Path file) throws IOException {
+        private static void save(Consumer<String> report, InputStream in, long length, Path file) throws IOException {
             try (FileChannel saved = PrivateFiles.create(file)) {
                 OutputStream to = Channels.newOutputStream(saved);
                 byte[] chunk = new byte[CHUNK];
@@ -129,7 +170,7 @@ abstract class BackupCommands implements Subcommand {
                     // About ten progress lines for a large file, one for a small file.
                     if (done == length || done - shown >= Math.max(length / 10, CHUNK)) {
                         shown = done;
-                        terminal.print("backup: " + done + " of " + length + " bytes");
+                        report.accept("backup: " + done + " of " + length + " bytes");
                     }
                 }
                 saved.force(true);
@@ -141,13 +182,18 @@ abstract class BackupCommands implements Subcommand {
     static final class Verify extends BackupCommands {
         @Override
         public int run(Terminal terminal) throws IOException {
-            show(terminal, check(file));
+            summary(read(terminal)).forEach(terminal::print);
             return 0;
         }
     }
 
-    @Command(description = "Restores a backup into an empty cluster.")
+    @Command(description = "Restores a backup into a new cluster, or after a confirmation into its own.")
     static final class Restore extends BackupCommands {
+
+        private static final String IN_USE = io.registry.server.storage.Restore.IN_USE;
+
+        @Option(names = "--yes", description = "Restores into a cluster that is in use without asking.")
+        private boolean confirmed;
 
         @Mixin
         private ServerOptions options = new ServerOptions();
@@ -155,11 +201,20 @@ abstract class BackupCommands implements Subcommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             options.addresses(terminal);
-            BackupFile backup = check(file);
+            BackupFile backup = read(terminal);
             RemoteServer server = options.logIn(terminal);
-            show(terminal, backup);
+            summary(backup).forEach(terminal::print);
+            if (backup.counts().isEmpty()) {
+                terminal.print(
+                        "warning: the backup is empty but for the administrator. A new cluster writes such a backup,"
+                                + " so the data may be in an earlier one");
+            }
             try {
-                upload(terminal, server);
+                warnOfLogins(terminal::print, server);
+                restore(
+                        terminal,
+                        server,
+                        Call.of("POST", OPS + "restore").withFile(backup.path()).withTimeout(ANSWER_MAX));
             } catch (RemoteException e) {
                 if (!e.isDenial()) {
                     throw e;
@@ -176,8 +231,38 @@ abstract class BackupCommands implements Subcommand {
             return 0;
         }
 
-        private void upload(Terminal terminal, RemoteServer server) throws IOException, InterruptedException {
-            Call call = Call.of("POST", OPS + "restore").withFile(file).withTimeout(ANSWER_MAX);
+        /** The first attempt is never confirmed, so that the server says what the restore would do. */
+        private void restore(Terminal terminal, RemoteServer server, Call call)
+                throws IOException, InterruptedException {
+            try {
+                upload(terminal, server, call);
+            } catch (RemoteException e) {
+                if (!e.reason().startsWith(IN_USE)) {
+                    throw e;
+                }
+                terminal.print("The cluster at " + server.address() + " is in use. The restore would:");
+                for (String effect : e.reason().substring(IN_USE.length()).split("; ", -1)) {
+                    terminal.print("  " + effect);
+                }
+                confirm(terminal);
+                upload(terminal, server, call.with("confirmed", true));
+            }
+        }
+
+        private void confirm(Terminal terminal) throws IOException {
+            if (confirmed) {
+                return;
+            }
+            if (!terminal.attached().contains(Terminal.Channel.IN)) {
+                throw new CommandFailure("no terminal to ask at (expected: --yes); nothing was changed");
+            }
+            if (!terminal.confirm("Restore into this cluster?")) {
+                throw new CommandFailure("not confirmed; nothing was changed");
+            }
+        }
+
+        private static void upload(Terminal terminal, RemoteServer server, Call call)
+                throws IOException, InterruptedException {
             try (Workers workers = new Workers()) {
                 var answer = workers.begin(() -> {
                     if (!server.envelope(call).path("data").isContainer()) {
@@ -209,16 +294,59 @@ abstract class BackupCommands implements Subcommand {
         }
     }
 
-    private static BackupFile check(Path file) throws IOException {
+    /** Verifies the backup. A pipe can be read only once, so it is copied into a file first. */
+    BackupFile read(Terminal terminal) throws IOException {
+        if (isStandardStream()) {
+            if (terminal.attached().contains(Terminal.Channel.IN)) {
+                throw new CommandFailure("-: standard input is a terminal (expected: a pipe or a file)");
+            }
+            return copyOf(terminal.in());
+        }
         if (Files.isDirectory(file)) {
             throw new CommandFailure(file + ": is a directory (expected: a backup file)");
         }
-        return BackupFile.check(file, file.toString());
+        if (Files.isRegularFile(file)) {
+            return BackupFile.check(file, file.toString());
+        }
+        try (InputStream pipe = Files.newInputStream(file)) {
+            return copyOf(pipe);
+        }
     }
 
-    private static void show(Terminal terminal, BackupFile backup) {
+    BackupFile copyOf(InputStream pipe) throws IOException {
+        Path copy = temporaryFile();
+        try (OutputStream out = Files.newOutputStream(copy)) {
+            BackupFile.copy(pipe, out);
+        }
+        return BackupFile.check(copy, file.toString());
+    }
+
+    /** Only its owner can read it, and it also goes if the command is interrupted. */
+    private static Path temporaryFile() throws IOException {
+        Path temporary = Files.createTempFile("registry-backup.", ".tmp");
+        temporary.toFile().deleteOnExit();
+        return temporary;
+    }
+
+    /** This is only advice, so its failure stops neither a backup nor a restore. */
+    private static void warnOfLogins(Consumer<String> report, RemoteServer server) throws InterruptedException {
+        try {
+            if (server.call(Call.get(OPS + "restore/logins"))
+                    .path("endAtRestore")
+                    .asBoolean(false)) {
+                report.accept(LOGINS_END);
+            }
+        } catch (RemoteException e) {
+            // A server before 1.6.0 cannot say.
+            if (!e.isUnknownCall()) {
+                report.accept("whether logins survive a restore is unknown: " + CommandFailure.ofCall(e));
+            }
+        }
+    }
+
+    private static List<String> summary(BackupFile backup) {
         BackupCounts counts = backup.counts();
-        terminal.print("backup of cluster " + backup.source().cluster() + " by node "
+        String content = "backup of cluster " + backup.source().cluster() + " by node "
                 + backup.source().node() + " at "
                 + Instant.ofEpochMilli(backup.source().madeMillis()) + ": "
                 + counts.services() + " services, " + counts.instances() + " instances, " + counts.overrides()
@@ -226,11 +354,11 @@ abstract class BackupCommands implements Subcommand {
                 + counts.users() + " users, " + counts.configuration() + " configuration entries"
                 + (counts.versions() == 0 ? "" : ", " + counts.versions() + " versions")
                 + (counts.tokens() == 0 ? "" : ", " + counts.tokens() + " API tokens")
-                + (counts.grayReleases() == 0 ? "" : ", " + counts.grayReleases() + " gray releases"));
-        showChecksum(terminal, backup.checksum());
+                + (counts.grayReleases() == 0 ? "" : ", " + counts.grayReleases() + " gray releases");
+        return List.of(content, whole(backup.checksum()));
     }
 
-    private static void showChecksum(Terminal terminal, String checksum) {
-        terminal.print("sha-256 " + checksum + ", whole");
+    private static String whole(String checksum) {
+        return "sha-256 " + checksum + ", whole";
     }
 }

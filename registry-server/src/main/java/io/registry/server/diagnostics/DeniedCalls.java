@@ -95,12 +95,15 @@ public final class DeniedCalls implements Consumer<RegistryEvent>, ProblemSource
                 "count", last.count(),
                 "action", UntrustedText.sanitize(last.call().action()),
                 "cause", last.call().reason());
-        Reason reason =
-                last.call().reason().equals(RegistryEvent.Refused.EXPIRED) ? Reason.LOGIN_EXPIRED : Reason.DENIED;
-        Problem problem = RestrictedValue.RESOURCE.addTo(
-                reason.notice(last.address(), values), last.call().resource());
+        Problem problem = switch (last.call().reason()) {
+            case RegistryEvent.Refused.EXPIRED -> Reason.LOGIN_EXPIRED.notice(last.address(), values);
+            case RegistryEvent.Refused.OTHER_KEY, RegistryEvent.Refused.OTHER_ALGORITHM ->
+                Reason.LOGIN_OF_OTHER_KEY.warning(last.address(), values);
+            default -> Reason.DENIED.notice(last.address(), values);
+        };
         return RestrictedValue.CALLER.addTo(
-                problem, Objects.requireNonNullElse(last.call().origin().application(), ""));
+                RestrictedValue.RESOURCE.addTo(problem, last.call().resource()),
+                Objects.requireNonNullElse(last.call().origin().application(), ""));
     }
 
     private static Problem ofLogins(List<Last> alike) {

@@ -50,7 +50,7 @@ final class DnsServer {
         RecordFactory records = new RecordFactory(config);
         index = new ServiceIndex(discovery, config, records);
         zone = new Zone(index, records, ip, wallMillis);
-        responder = new Responder(zone, config.networks(), discovery::isReady, counts, new RateLimitedLog(nanos));
+        responder = new Responder(zone, config.networks(), discovery, counts, new RateLimitedLog(nanos));
     }
 
     Responder responder() {

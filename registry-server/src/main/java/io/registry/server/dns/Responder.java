@@ -1,12 +1,13 @@
 package io.registry.server.dns;
 
+import io.registry.server.core.query.Discovery;
 import io.registry.server.net.RateLimitedLog;
 import io.registry.server.net.ip.IpNetworks;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,14 +44,14 @@ final class Responder {
 
     private final Zone zone;
     private final IpNetworks networks;
-    private final BooleanSupplier isReady;
+    private final Discovery discovery;
     private final QueryCounts counts;
     private final RateLimitedLog failures;
 
-    Responder(Zone zone, IpNetworks networks, BooleanSupplier isReady, QueryCounts counts, RateLimitedLog failures) {
+    Responder(Zone zone, IpNetworks networks, Discovery discovery, QueryCounts counts, RateLimitedLog failures) {
         this.zone = zone;
         this.networks = networks;
-        this.isReady = isReady;
+        this.discovery = discovery;
         this.counts = counts;
         this.failures = failures;
     }
@@ -59,8 +60,9 @@ final class Responder {
         return networks.contains(from);
     }
 
-    boolean isReady() {
-        return isReady.getAsBoolean();
+    /** Returns whether a query without a reply may get one from another member, or later. */
+    boolean withholds() {
+        return !discovery.isReady() || discovery.awaitsProviders();
     }
 
     /**
@@ -69,7 +71,7 @@ final class Responder {
      */
     byte @Nullable [] respond(byte[] bytes, InetAddress from, Transport transport) {
         Query query = Query.parse(bytes);
-        if (query == null || !isReady()) {
+        if (query == null || !discovery.isReady()) {
             counts.count(query == null ? 0 : query.type(), Result.DROPPED);
             return null;
         }
@@ -83,7 +85,7 @@ final class Responder {
         }
     }
 
-    private byte[] respond(Query query, InetAddress from, Transport transport) {
+    private byte @Nullable [] respond(Query query, InetAddress from, Transport transport) {
         Record question = query.question();
         OPTRecord opt = query.opt();
         if (!mayAsk(from)) {
@@ -109,8 +111,12 @@ final class Responder {
         return send(query, result, query.reply(result));
     }
 
-    private byte[] answer(Query query, Record question, InetAddress from, Transport transport) {
+    private byte @Nullable [] answer(Query query, Record question, InetAddress from, Transport transport) {
         Zone.Found found = zone.find(question.getName(), question.getType(), from);
+        if (discovery.awaitsProviders() && !hasAddresses(question.getName(), from)) {
+            counts.count(query.type(), Result.DROPPED);
+            return null;
+        }
         Result result = found == null ? Result.NXDOMAIN : found.answers().isEmpty() ? Result.NODATA : Result.ANSWER;
         Message reply = query.reply(result);
         reply.getHeader().setFlag(Flags.AA);
@@ -143,6 +149,13 @@ final class Responder {
             reply.addRecord(address, Section.ADDITIONAL);
         }
         return send(query, result, reply);
+    }
+
+    /** An empty answer for one type is no news about a name that has another, as IPv4 addresses beside no IPv6. */
+    private boolean hasAddresses(Name name, InetAddress from) {
+        return IntStream.of(Type.A, Type.AAAA, Type.SRV, Type.SOA)
+                .mapToObj(type -> zone.find(name, type, from))
+                .anyMatch(found -> found != null && !found.answers().isEmpty());
     }
 
     /** Returns the answers by their owners. Follows CNAMEs within the domain (RFC 1034), which forwarders leave to us. */

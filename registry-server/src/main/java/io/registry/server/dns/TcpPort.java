@@ -239,7 +239,7 @@ final class TcpPort implements AutoCloseable {
                 touch();
                 ByteBuffer frame = ByteBuffer.allocate(LENGTH_BYTES + reply.length);
                 write(frame.putChar((char) reply.length).put(reply).flip());
-            } else if (!responder.isReady()) {
+            } else if (responder.withholds()) {
                 throw new IOException("not ready: closing, so that the resolver asks the next member at once");
             }
         }

@@ -86,7 +86,11 @@ final class ListRoutes {
     }
 
     private Operation read(String summary, String call, Handler handler, Class<?> body, Input[] scope) {
-        return Operation.of(summary, counters.counting(call, handler))
+        Handler ofAllServices = request -> {
+            discovery.requireAllServices();
+            return handler.handle(request);
+        };
+        return Operation.of(summary, counters.counting(call, ofAllServices))
                 .params(scope)
                 .returnsBare(body)
                 .returnsFile("application/xml");

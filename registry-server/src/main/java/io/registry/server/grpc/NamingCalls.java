@@ -49,6 +49,7 @@ public final class NamingCalls {
     private final ConnectionOperator connections;
     private final InstanceOperator instances;
     private final SubscriberWait subscribers;
+    private final Discovery discovery;
     private final ServiceNameResponses names;
     private final int batchMax;
 
@@ -61,6 +62,7 @@ public final class NamingCalls {
         this.connections = connections;
         this.instances = instances;
         this.subscribers = subscribers;
+        this.discovery = discovery;
         this.names = new ServiceNameResponses(discovery);
         this.batchMax = batchMax;
     }
@@ -161,6 +163,7 @@ public final class NamingCalls {
         ServiceKey service = RequestChecks.service(request);
         Selection selection =
                 caller.connection().selection(RequestChecks.clusters(request.cluster()), request.healthyOnly());
+        discovery.requireKnown(service, selection);
         ServiceAnswer found = connections.query(caller.client(), service, selection);
         return CompletableFuture.completedFuture(
                 encode(caller, found, parts -> Answers.queryService(parts.head(), parts.hosts(), parts.tail())));
@@ -171,6 +174,7 @@ public final class NamingCalls {
         ServiceKey service = RequestChecks.service(request);
         Selection selection = caller.connection().selection(RequestChecks.clusters(request.clusters()), false);
         if (request.subscribe()) {
+            discovery.requireKnown(service, selection);
             return connections
                     .subscribe(caller.client(), service, selection)
                     .thenApply(found -> encode(caller, found, NamingCalls::subscribed));
@@ -200,6 +204,7 @@ public final class NamingCalls {
     /** Ignores the selector that clients may send. */
     CompletionStage<OutboundEnvelope> list(Caller caller, ServiceListRequest request) {
         RequestChecks.group(request);
+        discovery.requireAllServices();
         return CompletableFuture.completedFuture(names.of(caller, request));
     }
 
@@ -219,12 +224,14 @@ public final class NamingCalls {
     CompletionStage<OutboundEnvelope> fuzzyWatch(Caller caller, NamingFuzzyWatchRequest request) {
         FuzzyPattern pattern = FuzzyPattern.parse(request.groupKeyPattern());
         return switch (request.watchType()) {
-            case NamingFuzzyWatchRequest.WATCH ->
-                FuzzyWatchAnswers.of(
+            case NamingFuzzyWatchRequest.WATCH -> {
+                discovery.requireAllServices();
+                yield FuzzyWatchAnswers.of(
                         connections.watch(
                                 caller.client(), pattern, request.initializing(), request.receivedGroupKeys()),
                         Answers.fuzzyWatch(),
                         "services that match " + pattern.text());
+            }
             case NamingFuzzyWatchRequest.CANCEL_WATCH ->
                 connections.cancelWatch(caller.client(), pattern).thenApply(done -> Answers.fuzzyWatch());
             default -> CompletableFuture.completedFuture(GrpcErrors.unknownOperation(request.watchType()));

@@ -97,7 +97,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             counters.unknownTypes.increment();
             return now(Answers.clusterOnly(type));
         }
-        if (readiness.phase() == Readiness.Phase.STARTING) {
+        if (readiness.isStarting()) {
             return now(STARTING);
         }
         if (type.equals(ServerCheckRequest.TYPE)) {

@@ -23,6 +23,7 @@ public final class NacosPaths {
                 .mount("/v2/ns/", NacosDialect.V2, this::naming)
                 .mount("/v3/client/", NacosDialect.V3, this::naming)
                 .mount("/v3/admin/ns/", NacosDialect.V3, this::naming)
+                .mount("/v3/console/ns/", NacosDialect.V3, this::data)
                 .mount("/v1/cs/", NacosDialect.V1, this::configuration)
                 .mount("/v2/cs/", NacosDialect.V2, this::configuration)
                 .mount("/v3/admin/cs/", NacosDialect.V3, this::configuration)
@@ -32,14 +33,18 @@ public final class NacosPaths {
 
     /** After an error Prometheus keeps its current targets. */
     private @Nullable Response prometheus(String method, String uri, String path) {
-        return readiness.phase() == Readiness.Phase.STARTING || readiness.isBehind()
+        return readiness.isStarting() || readiness.isBehind() || readiness.awaitsProviders()
                 ? Response.bare(503, refusal("STARTING"))
                 : null;
     }
 
     /** Clients then try another member, where listeners hear of changes. */
     private @Nullable Response configuration(String method, String uri, String path) {
-        return readiness.staleness().isBehind() ? Response.bare(503, refusal("DOWN")) : null;
+        return readiness.staleness().isBehind() ? Response.bare(503, refusal("DOWN")) : data(method, uri, path);
+    }
+
+    private @Nullable Response data(String method, String uri, String path) {
+        return readiness.awaitsRestore() ? Response.bare(503, refusal("STARTING")) : null;
     }
 
     private @Nullable Response namingV1(String method, String uri, String path) {

@@ -5,7 +5,6 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.ExternalLogins;
 import io.registry.server.auth.Login;
 import io.registry.server.auth.Tokens;
-import io.registry.server.core.command.Readiness;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Access;
@@ -95,7 +94,7 @@ public final class OidcFeature implements Feature {
                     ErrorCode.ILLEGAL_STATE,
                     "OIDC sign-in is off (expected: a server with registry.access.oidc.issuer, .client-id and .redirect-base)");
         }
-        if (node.readiness().phase() == Readiness.Phase.STARTING) {
+        if (node.readiness().isStarting()) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
         }
         return browsers;

@@ -35,6 +35,10 @@ public final class RemoteServer {
     private static final List<String> ROWS = List.of("pageItems", "list", "serviceList", "subscribers");
 
     private static final int REASON_MAX = 400;
+
+    /** A conflict may list the records that cause it. */
+    private static final int CONFLICT_MAX = 8_000;
+
     private static final Pattern VERSION = Pattern.compile("[1-9]\\.[\\w.+-]{1,30}");
 
     public enum Product {
@@ -237,7 +241,7 @@ public final class RemoteServer {
         try {
             answer = endpoint.send(call, authorization, streams);
         } catch (RemoteException e) {
-            throw new RemoteException(e.status(), shown(String.valueOf(e.getMessage())), "", e.isInDoubt());
+            throw new RemoteException(e.status(), shown(String.valueOf(e.getMessage()), REASON_MAX), "", e.isInDoubt());
         }
         if (answer.status() != 200) {
             throw refusal(call, answer);
@@ -270,8 +274,9 @@ public final class RemoteServer {
 
     private RemoteException refusal(Call call, Endpoint.Answer answer) {
         int status = answer.status();
-        String reason =
-                status / 100 == 3 ? "a redirect, which is not followed" : shown(Reasons.ofRefusal(answer.body()));
+        String reason = status / 100 == 3
+                ? "a redirect, which is not followed"
+                : shown(Reasons.ofRefusal(answer.body()), status == 409 ? CONFLICT_MAX : REASON_MAX);
         return new RemoteException(
                 status,
                 answer.address() + " refused " + call + " with status " + status + ": "
@@ -281,13 +286,13 @@ public final class RemoteServer {
     }
 
     /** A server may quote the request in its error. */
-    private String shown(String reason) {
+    private String shown(String reason, int lengthMax) {
         String header = credentials.authorization();
         String text = reason;
         for (String secret : List.of(header.substring(header.indexOf(' ') + 1), credentials.password())) {
             text = secret.isEmpty() ? text : text.replace(secret, "***");
         }
-        return UntrustedText.truncate(text, REASON_MAX);
+        return UntrustedText.truncate(text, lengthMax);
     }
 
     /** Reads the rows of a list. */

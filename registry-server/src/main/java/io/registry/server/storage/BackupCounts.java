@@ -21,4 +21,13 @@ public record BackupCounts(
         long versions,
         long versionBytes,
         long heapBytes,
-        long changes) {}
+        long changes) {
+
+    /** A user with one role is two changes. */
+    private static final int OF_ADMINISTRATOR = 2;
+
+    /** Returns whether the backup holds no more than a new cluster does, which is its administrator. */
+    public boolean isEmpty() {
+        return users <= 1 && changes <= users * OF_ADMINISTRATOR;
+    }
+}

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UTFDataFormatException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
@@ -135,6 +136,15 @@ public record BackupFile(
             return new BackupFile(path, name, source, counted.tally(), stateOffset, stateBytes, checksum);
         } catch (EOFException | UTFDataFormatException e) {
             throw new UnusableBackupException(name + ": cut off or damaged (expected: a whole backup)");
+        }
+    }
+
+    /** Copies a stream for {@link #check}. One that does not begin like a backup may be endless, so its rest stays unread. */
+    public static void copy(InputStream in, OutputStream out) throws IOException {
+        byte[] start = in.readNBytes(Long.BYTES);
+        out.write(start);
+        if (start.length == Long.BYTES && ByteBuffer.wrap(start).getLong() == MAGIC) {
+            in.transferTo(out);
         }
     }
 

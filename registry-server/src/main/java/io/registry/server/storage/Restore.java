@@ -3,7 +3,6 @@ package io.registry.server.storage;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.account.Account;
-import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -11,7 +10,6 @@ import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.core.persistent.RecordKind.StoredRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,18 +20,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a backup into an empty cluster by proposing ordinary commands, which Raft replicates. An interrupted restore
- * can be repeated with the same file: existing state is allowed only if the backup contains it. The
- * administrator's password is restored last, so that a repetition needs the same one as the first attempt.
+ * Restores a backup by proposing ordinary commands, which Raft replicates. Existing state is allowed only if the backup
+ * contains it, and in a cluster that is in use only after a confirmation. An interrupted restore can be repeated with the
+ * same file. The administrator's password is restored last, so that a repetition needs the same one as the first attempt.
  *
  * <p><b>Threading</b>: {@link #begin} and the blocking {@link #run} on one thread at a time; {@link #progress} from any
  * thread.
  */
 public final class Restore {
+
+    /** How the refusal begins that asks for a confirmation. What the restore would do follows, parted by semicolons. */
+    public static final String IN_USE = "cluster: in use (expected: a new one, or confirmed=true). The restore would ";
 
     /** The number of concurrent proposals, so that several share one disk sync. */
     private static final int WINDOW = 64;
@@ -47,6 +49,8 @@ public final class Restore {
     private final PersistentLog log;
     private final PersistentStore store;
     private final long historyBytesMax;
+    private final Predicate<String> isMember;
+    private final LongSupplier wallMillis;
     private volatile Progress progress = new Progress(0, 0);
 
     /**
@@ -56,8 +60,20 @@ public final class Restore {
      */
     public record Progress(long done, long total) {}
 
-    /** Of a history above {@code historyBytesMax}, versions give way as they do for a write. */
-    public Restore(PersistentLog log, PersistentStore store, long historyBytesMax) {
+    /**
+     * Creates the restore.
+     *
+     * @param historyBytesMax above it, versions are evicted as they are for a write
+     * @param isMember says whether a node id belongs to this cluster
+     */
+    public Restore(
+            PersistentLog log,
+            PersistentStore store,
+            long historyBytesMax,
+            Predicate<String> isMember,
+            LongSupplier wallMillis) {
+        this.isMember = isMember;
+        this.wallMillis = wallMillis;
         this.historyBytesMax = historyBytesMax;
         this.log = log;
         this.store = store;
@@ -76,37 +92,23 @@ public final class Restore {
      * Returns when the whole backup is committed and found in the state.
      *
      * @throws RegistryException {@code ILLEGAL_STATE}, before any change, if the cluster has state that the backup
-     *     lacks; otherwise the Raft log's error, with the progress so far
+     *     lacks, or is {@link #IN_USE} and the restore is not confirmed; otherwise the Raft log's error, with the progress so far
      * @throws IOException if the file cannot be read
      */
-    public void run(BackupFile file) throws IOException {
+    public void run(BackupFile file, boolean confirmed) throws IOException {
         Steps steps = new Steps(file.counts().changes());
-        PersistentState present = steps.currentState().portable();
-        Comparison comparison = new Comparison(present);
-        file.read(comparison);
-        if (!comparison.fits()) {
+        PersistentState state = steps.currentState();
+        PersistentState present = state.portable();
+        RestoreComparison comparison = RestoreComparison.of(file, present);
+        refuseObstacles(present, comparison.obstacles());
+        if (!confirmed && needsConfirmation(file, state, comparison)) {
+            List<String> effects = comparison.effects();
             throw new RegistryException(
                     ErrorCode.ILLEGAL_STATE,
-                    "persistent state: " + present.services().size() + " services, "
-                            + present.namespaces().size() + " namespaces, "
-                            + present.switches().size()
-                            + " switches, "
-                            + present.configuration().size()
-                            + " configuration entries, "
-                            + (present.gray().size() == 0 ? "" : present.gray().size() + " gray releases, ")
-                            + (present.drains().isEmpty()
-                                    ? ""
-                                    : present.drains().size() + " drains, ")
-                            + (present.traffic().size() == 0
-                                    ? ""
-                                    : present.traffic().size() + " zones and traffic rules, ")
-                            + (present.importMarks().isEmpty()
-                                    ? ""
-                                    : present.importMarks().size() + " import marks, ")
-                            + "not all of them from this backup (expected: none, as in a new"
-                            + " cluster, or what an"
-                            + " unfinished restore of the same file has left)");
+                    IN_USE + (effects.isEmpty() ? "change nothing" : String.join("; ", effects)));
         }
+        RestoreMark mark = new RestoreMark(file.checksum(), RestoreMark.lacksData(state), 0);
+        steps.commit(mark.commit());
         progress = new Progress(0, steps.total);
         if (file.counts().versions() > 0 && present.history().size() > 0) {
             // Frees the ids that the versions of the backup have.
@@ -144,9 +146,45 @@ public final class Restore {
         PersistentCommand retirement = comparison.retirement();
         if (retirement != null) {
             // Before its password, which those may know who must not administer.
-            var unused = steps.await(log.propose(retirement));
+            steps.commit(retirement);
         }
         steps.stage(administrator);
+        steps.commit(mark.finishedAt(wallMillis.getAsLong()).commit());
+    }
+
+    private static void refuseObstacles(PersistentState present, FirstNames obstacles) {
+        if (obstacles.count() == 0) {
+            return;
+        }
+        throw new RegistryException(
+                ErrorCode.ILLEGAL_STATE,
+                "persistent state: " + present.services().size() + " services, "
+                        + present.namespaces().size() + " namespaces, "
+                        + present.switches().size() + " switches, "
+                        + present.configuration().size() + " configuration entries, "
+                        + ifAny(present.gray().size(), "gray releases")
+                        + ifAny(present.drains().size(), "drains")
+                        + ifAny(present.traffic().size(), "zones and traffic rules")
+                        + ifAny(present.importMarks().size(), "import marks")
+                        + "not all of them from this backup (expected: none, as in a new cluster, or only what the"
+                        + " backup has too). In the way: " + obstacles);
+    }
+
+    private static String ifAny(int count, String what) {
+        return count == 0 ? "" : count + " " + what + ", ";
+    }
+
+    private boolean needsConfirmation(BackupFile file, PersistentState state, RestoreComparison comparison) {
+        boolean changes = !comparison.effects().isEmpty();
+        RestoreMark last = RestoreMark.of(state);
+        // A caller who has missed the answer to a finished restore repeats it too.
+        if (last.checksum().equals(file.checksum()) && !(last.isFinished() && changes)) {
+            return false;
+        }
+        // A cluster that has only ephemeral instances looks new, but its own backup can still revive a token or a
+        // drain.
+        boolean own = isMember.test(file.source().node()) || comparison.sharesAdministrator();
+        return RestoreComparison.hasData(state) || own && changes;
     }
 
     private final class Steps {
@@ -167,8 +205,13 @@ public final class Restore {
         }
 
         void trimHistory(long bytesMax) {
+            commit(new ConfigCommand.TrimHistory(0, bytesMax, log.historyRules()));
+        }
+
+        /** Commits a command that is not one of the backup's, after all that were proposed before. */
+        void commit(PersistentCommand command) {
             finish();
-            var unused = await(log.propose(new ConfigCommand.TrimHistory(0, bytesMax, log.historyRules())));
+            var unused = await(submit(command));
         }
 
         void propose(PersistentCommand change) {
@@ -182,9 +225,13 @@ public final class Restore {
             while (pending.size() == WINDOW || !pending.isEmpty() && characters + length > WINDOW_CHARACTERS) {
                 awaitOldest();
             }
+            pending.add(new Pending(submit(change), length));
+            characters += length;
+        }
+
+        private CompletionStage<CommandResult> submit(PersistentCommand command) {
             try {
-                pending.add(new Pending(log.propose(change), length));
-                characters += length;
+                return log.propose(command);
             } catch (RegistryException e) {
                 throw unfinished(e.code(), e.getMessage());
             }
@@ -233,57 +280,6 @@ public final class Restore {
                     code,
                     "restore unfinished, " + done + " of " + total + " changes made: " + why
                             + " (repeat it with the same file)");
-        }
-    }
-
-    /** Checks that the current state is a subset of the backup. */
-    private static final class Comparison implements Consumer<StoredRecord<?, ?>> {
-
-        private final PersistentState present;
-        private long covered;
-        private @Nullable Account firstAdministrator;
-        private boolean hasAdministrator;
-
-        Comparison(PersistentState present) {
-            this.present = present;
-        }
-
-        boolean fits() {
-            return covered
-                    == present.records()
-                            .filter(record -> record.isPortable() && !isOverwritten(record))
-                            .count();
-        }
-
-        /** Returns what deletes or demotes the new cluster's administrator, if others have replaced it in the backup. */
-        @Nullable
-        PersistentCommand retirement() {
-            if (!hasAdministrator || present.accounts().user(Account.ADMINISTRATOR) == null) {
-                return null;
-            }
-            if (firstAdministrator == null) {
-                return new AccountCommand.DeleteUser(Account.ADMINISTRATOR);
-            }
-            return firstAdministrator.isAdministrator() ? null : new AccountCommand.DemoteUser(Account.ADMINISTRATOR);
-        }
-
-        /** A backup overwrites the history, and the administrator that every new cluster has. */
-        private static boolean isOverwritten(StoredRecord<?, ?> record) {
-            return record.value() instanceof ConfigVersion
-                    || record.value() instanceof Account user && user.name().equals(Account.ADMINISTRATOR);
-        }
-
-        @Override
-        public void accept(StoredRecord<?, ?> record) {
-            if (record.value() instanceof Account user) {
-                hasAdministrator |= user.isAdministrator();
-                if (user.name().equals(Account.ADMINISTRATOR)) {
-                    firstAdministrator = user;
-                }
-            }
-            if (!isOverwritten(record) && record.covers(present)) {
-                covered++;
-            }
         }
     }
 }

@@ -63,6 +63,12 @@ public final class ScheduledBackups {
     private volatile @Nullable String failure;
     private volatile Set<Path> held = Set.of();
 
+    /** When the restore finished that a backup has followed, or will. */
+    private volatile long restoredMillis;
+
+    /** Numbers the attempts, so that one ahead of its time replaces the one that was due. On the executor. */
+    private long attempts;
+
     /** {@code source} supplies this node and the current time. */
     public ScheduledBackups(
             BackupSchedule schedule,
@@ -85,6 +91,8 @@ public final class ScheduledBackups {
 
     /** Continues the schedule of the files that are there, so that restarts neither add nor postpone backups. */
     public void start() {
+        long restored = RestoreMark.of(store.state()).finishedMillis();
+        restoredMillis = restored;
         files.execute(() -> {
             try {
                 List<Path> own = ownFiles();
@@ -97,9 +105,23 @@ public final class ScheduledBackups {
                 LOG.warn("the latest backup cannot be read, writing a new one: cause={}", e.toString());
             }
             long interval = schedule.interval().toMillis();
-            long rest = latestMillis + interval - source.get().madeMillis();
+            long rest = restored > latestMillis
+                    ? 0
+                    : latestMillis + interval - source.get().madeMillis();
             later(Duration.ofMillis(Math.max(0, Math.min(rest, interval))));
         });
+    }
+
+    /**
+     * Writes a backup if a restore has finished since the last call, on any member. Otherwise the newest file would stay
+     * that of the empty cluster. Call every few seconds after {@link #start}, from one thread.
+     */
+    public void followRestore() {
+        long restored = RestoreMark.of(store.state()).finishedMillis();
+        if (restored != 0 && restored != restoredMillis) {
+            restoredMillis = restored;
+            files.execute(this::attempt);
+        }
     }
 
     /** Returns when the latest verified backup was made, in epoch milliseconds; 0 if there is none. */
@@ -125,10 +147,18 @@ public final class ScheduledBackups {
     }
 
     private void later(Duration delay) {
-        var unused = timer.after(delay, () -> files.execute(this::attempt));
+        long before = attempts;
+        var unused = timer.after(
+                delay,
+                () -> files.execute(() -> {
+                    if (attempts == before) {
+                        attempt();
+                    }
+                }));
     }
 
     private void attempt() {
+        attempts++;
         Duration delay = schedule.interval().compareTo(RETRY_MAX) < 0 ? schedule.interval() : RETRY_MAX;
         try {
             log.catchUp().toCompletableFuture().join();

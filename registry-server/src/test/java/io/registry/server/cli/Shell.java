@@ -51,6 +51,10 @@ public record Shell(Map<String, String> environment) {
         return execute(InputStream.nullInputStream(), Set.of(), new ByteArrayOutputStream(), words, more);
     }
 
+    Ended piped(byte[] input, String words, Object... more) {
+        return execute(new ByteArrayInputStream(input), Set.of(), new ByteArrayOutputStream(), words, more);
+    }
+
     Ended atTerminal(String typed, String words, Object... more) {
         return execute(
                 new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),

@@ -122,6 +122,7 @@ class RegistryPropertiesTest {
         expected.put("registry.backup.directory", "");
         expected.put("registry.backup.interval", "1h");
         expected.put("registry.backup.keep", "24");
+        expected.put("registry.backup.await-restore", "false");
         expected.put("registry.mirror.servers", "");
         expected.put("registry.mirror.permanent", "false");
         expected.put("registry.mirror.direction", "both");

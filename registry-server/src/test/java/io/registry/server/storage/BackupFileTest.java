@@ -32,6 +32,7 @@ import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.RandomCommands;
+import io.registry.server.core.persistent.RecordKind.StoredRecord;
 import io.registry.server.core.persistent.Rewind;
 import io.registry.server.core.persistent.StateCodec;
 import io.registry.server.core.persistent.TrafficCommand;
@@ -79,9 +80,14 @@ class BackupFileTest {
         assertThat(file.counts().switches())
                 .isEqualTo(state.portable().switches().size());
         assertThat(file.counts().users()).isEqualTo(state.accounts().users().size());
-        assertThat(file.counts().heapBytes()).isEqualTo(store.bytes());
+        assertThat(file.counts().heapBytes())
+                .isEqualTo(store.state()
+                        .portable()
+                        .records()
+                        .mapToLong(StoredRecord::bytes)
+                        .sum());
         assertThat(state.accounts().keys()).isNotEmpty();
-        assertThat(store.state()).isEqualTo(state.portable());
+        assertThat(store.state().portable()).isEqualTo(state.portable());
         assertThat(bytes(store.state())).isEqualTo(bytes(state));
     }
 
@@ -115,7 +121,7 @@ class BackupFileTest {
         store.apply(new ConfigCommand.DeleteConfig(
                 new ConfigKey("", "G", "gone"), new WriteContext("", "", 9, 9, 30, 1 << 20)));
 
-        restore(check(bytes(saved)), store, Long.MAX_VALUE);
+        restorer(new ShortLog(store, Long.MAX_VALUE), store, 1 << 30).run(check(bytes(saved)), true);
 
         assertThat(store.state().history().size()).isEqualTo(20);
         assertThat(store.state().history().versions(key))
@@ -134,7 +140,8 @@ class BackupFileTest {
         PersistentState saved = edited(key, 20).state();
         PersistentStore store = new PersistentStore();
 
-        new Restore(new ShortLog(store, Long.MAX_VALUE), store, saved.history().bytes() / 2).run(check(bytes(saved)));
+        restorer(new ShortLog(store, Long.MAX_VALUE), store, saved.history().bytes() / 2)
+                .run(check(bytes(saved)), false);
 
         List<ConfigVersion> kept = store.state().history().versions(key);
         assertThat(kept)
@@ -234,9 +241,9 @@ class BackupFileTest {
             }
         };
 
-        new Restore(log, store, 1 << 30).run(saved(source.state()));
+        restorer(log, store, 1 << 30).run(saved(source.state()), false);
 
-        assertThat(store.state()).isEqualTo(source.state());
+        assertThat(store.state().portable()).isEqualTo(source.state());
         assertThat(inFlight).containsOnly(1, 2);
     }
 
@@ -301,10 +308,10 @@ class BackupFileTest {
                 .isInstanceOf(RegistryException.class)
                 .hasMessage("restore unfinished, 20 of " + file.counts().changes()
                         + " changes made: gone (repeat it with the same file)");
-        assertThat(store.state()).isNotEqualTo(state);
+        assertThat(store.state().portable()).isNotEqualTo(state);
         restore(file, store, Long.MAX_VALUE);
 
-        assertThat(store.state()).isEqualTo(state);
+        assertThat(store.state().portable()).isEqualTo(state);
     }
 
     @Test
@@ -318,7 +325,8 @@ class BackupFileTest {
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ILLEGAL_STATE))
                 .hasMessageStartingWith(
-                        "persistent state: 0 services, 1 namespaces, 0 switches, 0 configuration entries, not all of them from");
+                        "persistent state: 0 services, 1 namespaces, 0 switches, 0 configuration entries, not all of them from")
+                .hasMessageEndingWith("In the way: namespace not in it");
 
         assertThat(store.state()).isSameAs(before);
     }
@@ -340,6 +348,63 @@ class BackupFileTest {
     }
 
     @Test
+    void aNewClusterLacksDataUntilTheLastCommandOfItsRestore() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        for (int taken = 0; taken <= file.counts().changes(); taken++) {
+            PersistentStore store = founded("new");
+            int committed = taken;
+
+            assertThatThrownBy(() -> restore(file, store, committed)).hasMessageContaining("repeat it");
+            assertThat(RestoreMark.lacksData(store.state())).isTrue();
+
+            restore(file, store, Long.MAX_VALUE);
+            assertThat(RestoreMark.lacksData(store.state())).isFalse();
+        }
+    }
+
+    @Test
+    void aConfirmedRestoreIsRepeatedWithoutAQuestionAndItsClusterNeverLacksData() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        PersistentStore store = accounts("changed");
+
+        assertThatThrownBy(
+                        () -> restorer(new ShortLog(store, 2), store, 1 << 30).run(file, true))
+                .hasMessageContaining("repeat it");
+        assertThat(RestoreMark.lacksData(store.state())).isFalse();
+        restore(file, store, Long.MAX_VALUE);
+
+        assertThat(store.state().accounts().passwordHash("nacos")).isEqualTo("old");
+    }
+
+    @Test
+    void aFinishedRestoreIsRepeatedWithoutAQuestionOnlyUntilSomethingChanges() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        PersistentStore store = founded("new");
+        restore(file, store, Long.MAX_VALUE);
+
+        restore(file, store, Long.MAX_VALUE);
+        store.apply(new AccountCommand.DeleteUser("zoe"));
+
+        assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
+                .hasMessageStartingWith(Restore.IN_USE + "bring back user zoe");
+    }
+
+    /** Such a cluster may have thousands of ephemeral instances. */
+    @Test
+    void aClusterWithoutDataIsAskedBeforeItsOwnBackupRevivesSomething() throws IOException {
+        PersistentStore source = founded("same");
+        source.apply(new TrafficCommand.PutDrain(new Drain("d", List.of(new Drain.Address("a", 1)), 2)));
+        BackupFile ofFormerMember = saved(source.state());
+
+        assertThatThrownBy(() -> restore(ofFormerMember, founded("same"), Long.MAX_VALUE))
+                .hasMessage(Restore.IN_USE + "bring back drain d");
+        PersistentStore store = founded("changed");
+        assertThatThrownBy(() -> new Restore(new ShortLog(store, 0), store, 1 << 30, "n"::equals, () -> 1)
+                        .run(ofFormerMember, false))
+                .hasMessage(Restore.IN_USE + "bring back the former password of nacos; bring back drain d");
+    }
+
+    @Test
     void aRestoreWhoseOutcomeDiffersFromTheFileFails() throws IOException {
         BackupFile file = saved(accounts("old").state());
         PersistentStore store = founded("new");
@@ -352,7 +417,7 @@ class BackupFileTest {
             }
         };
 
-        assertThatThrownBy(() -> new Restore(losing, store, 1 << 30).run(file))
+        assertThatThrownBy(() -> restorer(losing, store, 1 << 30).run(file, false))
                 .hasMessageContaining("1 items differ from the file, such as permission of role reader");
     }
 
@@ -380,7 +445,8 @@ class BackupFileTest {
         restore(saved(source.state()), store, Long.MAX_VALUE);
 
         assertThat(bytes(source.state())).isEqualTo(bytes(accounts("old").state()));
-        assertThat(store.state().switches()).containsExactly(Map.entry(ClusterSwitches.CLUSTER_ID, "second-cluster"));
+        assertThat(store.state().switches().minus(ClusterSwitches.LAST_RESTORE))
+                .containsExactly(Map.entry(ClusterSwitches.CLUSTER_ID, "second-cluster"));
     }
 
     /** A member that does not know the switch takes it for data. */
@@ -402,7 +468,7 @@ class BackupFileTest {
         restore(file, store, Long.MAX_VALUE);
 
         assertThat(file.counts().switches()).isEqualTo(1);
-        assertThat(store.state().switches())
+        assertThat(store.state().switches().minus(ClusterSwitches.LAST_RESTORE))
                 .isEqualTo(Map.of(ClusterSwitches.CLUSTER_ID, "second-cluster", "pushEnabled", "false"));
     }
 
@@ -458,7 +524,13 @@ class BackupFileTest {
     }
 
     private static void restore(BackupFile file, PersistentStore store, long taken) throws IOException {
-        new Restore(new ShortLog(store, taken), store, 1 << 30).run(file);
+        // The first command only marks the restore as begun.
+        restorer(new ShortLog(store, Math.min(taken, Long.MAX_VALUE - 1) + 1), store, 1 << 30)
+                .run(file, false);
+    }
+
+    private static Restore restorer(PersistentLog log, PersistentStore store, long historyBytesMax) {
+        return new Restore(log, store, historyBytesMax, "member"::equals, () -> 1);
     }
 
     /** A log that loses its leader after a number of changes. */

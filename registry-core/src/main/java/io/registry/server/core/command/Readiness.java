@@ -1,5 +1,7 @@
 package io.registry.server.core.command;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.DistroChange;
 import io.registry.distro.DistroListener;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node serves clients. After a process pause, requests wait until it has caught up with the other
- * members. While the loop is stuck, or the persistent state is behind a leader, it reports itself down.
+ * members. While the loop is stuck, or the persistent state is behind a leader, it reports itself down. A node that awaits
+ * a restore is starting until it has its data, and after that it tells no consumer for a while that a service is empty.
  *
  * <p><b>Threading</b>: listener methods on the loop, the others on any thread.
  */
@@ -26,6 +29,8 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
     public enum Phase {
         /** Loading; no responses and no pushes. */
         STARTING,
+        /** Loaded, but without data; only the administrator's login, diagnosis and a restore are answered. */
+        AWAITING_RESTORE,
         /** Serving. */
         UP,
         /** Removed from the cluster; clients are asked to migrate. */
@@ -36,6 +41,8 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
 
     private volatile Phase phase = Phase.STARTING;
     private volatile boolean answering;
+    private volatile boolean awaitsRestore;
+    private volatile boolean awaitsProviders;
     private final Supplier<@Nullable String> overridden;
     private final List<CompletableFuture<@Nullable Void>> waiting = new ArrayList<>();
     private @Nullable RegistryLoop loop;
@@ -111,11 +118,48 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
         if (next != Phase.STOPPING) {
             answering = next == Phase.UP;
         }
+        if (next == Phase.UP) {
+            awaitsRestore = false;
+        }
         phase = next;
     }
 
     public Phase phase() {
         return phase;
+    }
+
+    /** Call before the ports open. The node then {@link #awaitsRestore} until it is up, whatever its state turns out to be. */
+    public void awaitRestore() {
+        awaitsRestore = true;
+    }
+
+    /** Returns whether the persistent state may be neither read by clients nor changed, but by a restore. */
+    public boolean awaitsRestore() {
+        return awaitsRestore;
+    }
+
+    /** Says whether the providers may still be on their way back after a restore. */
+    public void awaitProviders(boolean awaited) {
+        awaitsProviders = awaited;
+    }
+
+    /** Returns whether consumers must not be told yet that a service is empty or absent. They keep the lists they have. */
+    public boolean awaitsProviders() {
+        return awaitsProviders;
+    }
+
+    /** Returns whether the node has no state to answer from yet. A node that stops while it awaits a restore has none. */
+    public boolean isStarting() {
+        return phase == Phase.STARTING || awaitsRestore;
+    }
+
+    /** Returns the error for a call that needs a serving node. */
+    public RegistryException refusal() {
+        return new RegistryException(
+                ErrorCode.NOT_READY,
+                phase == Phase.AWAITING_RESTORE
+                        ? "server awaits the restore of a backup, please try again later!"
+                        : "server is not ready, please try again later!");
     }
 
     /** Ignores a status set by an operator. */
@@ -147,12 +191,13 @@ public final class Readiness implements DistroListener<ServiceKey, ClientData> {
     }
 
     private String statusIn(Phase assumed) {
-        String set = overridden.get();
+        // A restore can bring the switch before the rest of the data.
+        String set = awaitsRestore ? null : overridden.get();
         if (set != null) {
             return set;
         }
         return switch (assumed) {
-            case STARTING -> "STARTING";
+            case STARTING, AWAITING_RESTORE -> "STARTING";
             case UP -> loopLate.getAsBoolean() || staleness().isBehind() ? "DOWN" : isBehind() ? "STARTING" : "UP";
             case OUTSIDE, STOPPING -> "DOWN";
         };

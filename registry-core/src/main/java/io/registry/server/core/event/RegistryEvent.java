@@ -152,6 +152,12 @@ public sealed interface RegistryEvent {
         /** The reason if a login or token has expired. Clients recognize this text. */
         public static final String EXPIRED = "token expired!";
 
+        /** The reason for a login that another cluster has signed, or a key that is gone. */
+        public static final String OTHER_KEY = "Invalid signature";
+
+        /** The same if the algorithm is not ours either, as that of Nacos with a long key. */
+        public static final String OTHER_ALGORITHM = "unsupported signature algorithm";
+
         private static final int RESOURCE_MAX = 500;
 
         public Refused(Origin origin, String action, @Nullable ServiceKey service, String reason) {

@@ -43,6 +43,11 @@ public enum Reason {
             "{subject} is waiting to be added to the cluster of {members}.",
             "Add it with POST /nacos/v3/admin/core/cluster/member?address={address} on a member.",
             "On a member, open Cluster and add {address}."),
+    AWAITING_RESTORE(
+            Kind.NOT_SERVING,
+            "{subject} awaits the restore of a backup, and serves no client until that has finished.",
+            "Run 'registry restore FILE' against any member, or repeat it if it was interrupted. To go on without a"
+                    + " backup, start all members without registry.backup.await-restore."),
     REMOVED(
             Kind.NOT_SERVING,
             "{subject} is no longer a member of its cluster.",
@@ -395,6 +400,12 @@ public enum Reason {
             "The password may be right, but the caller did not log in again. nacos-client 3.0.0 to 3.1.0 has this fault"
                     + " on one or two CPUs: start it with -DclientWorkerThreadCount=4, or upgrade it to 3.1.1."
                     + " If the caller uses an API token, give it a new one."),
+    LOGIN_OF_OTHER_KEY(
+            Kind.REFUSED,
+            "[Denied calls: ]{count} from {subject}. The last: {action}, with a login that this cluster has not signed.",
+            "If this cluster was restored, has new keys or has taken the address of a Nacos, restart the application,"
+                    + " providers first: nacos-client before 2.5 keeps its old login for hours. Otherwise give all"
+                    + " members the same registry.access.token-keys."),
     LOGINS_FAIL(
             Kind.REFUSED,
             "Logins with one user name fail from {count} addresses: {addresses}.",

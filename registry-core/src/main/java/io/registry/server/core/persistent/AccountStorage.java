@@ -80,7 +80,7 @@ public final class AccountStorage {
             .restoredBy((id, token) -> Stream.of(new CreateToken(token)))
             .replacesIf((saved, present) -> saved.hash().equals(present.hash()))
             .verifiedAs(
-                    (id, token) -> "token of " + token.user(),
+                    (id, token) -> "token " + token.name() + " of " + token.user(),
                     (saved, present) -> present != null && saved.hash().equals(present.hash()));
 
     static final RecordKind<String, Long> REVOKED_JWTS = RecordKind.encoded(

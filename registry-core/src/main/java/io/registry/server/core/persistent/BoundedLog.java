@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The same dry run keeps a command without effect out of the log if it needs a {@link FeatureLevel}, so that it also
  * succeeds before an upgrade is finalized.
+ *
+ * <p>While the node awaits a restore, it rejects every proposal, because the restore would find that write in its way.
  *
  * <p><b>Threading</b>: thread-safe.
  */
@@ -35,6 +38,7 @@ public final class BoundedLog implements PersistentLog {
     private final PersistentLog log;
     private final PersistentStore store;
     private final long bytesMax;
+    private final BooleanSupplier awaitsRestore;
 
     /** The bytes that pending proposals will add. */
     private final AtomicLong pendingBytes = new AtomicLong();
@@ -44,7 +48,8 @@ public final class BoundedLog implements PersistentLog {
      *
      * @param bytesMax the limit of the state's estimated heap size
      */
-    public BoundedLog(PersistentLog log, PersistentStore store, long bytesMax) {
+    public BoundedLog(PersistentLog log, PersistentStore store, long bytesMax, BooleanSupplier awaitsRestore) {
+        this.awaitsRestore = awaitsRestore;
         this.log = log;
         this.store = store;
         this.bytesMax = bytesMax;
@@ -57,6 +62,10 @@ public final class BoundedLog implements PersistentLog {
      */
     @Override
     public CompletionStage<CommandResult> propose(PersistentCommand command) {
+        if (awaitsRestore.getAsBoolean()) {
+            throw new RegistryException(
+                    ErrorCode.NOT_READY, "server takes no write until it has its data, please try again later!");
+        }
         if (command.ignoresSizeLimit()) {
             return log.propose(command);
         }

@@ -23,7 +23,11 @@ public final class ClusterSwitches {
     /** Holds the problems whose start each target of notifications has been sent. */
     public static final String NOTIFY_PROBLEMS = "notifyProblems";
 
-    static final List<String> ALL = List.of(FEATURE_LEVEL, CLUSTER_ID, LAST_PURGE, NOTIFY_CURSORS, NOTIFY_PROBLEMS);
+    /** Names the file of the latest restore, and says whether that restore has finished. */
+    public static final String LAST_RESTORE = "lastRestore";
+
+    static final List<String> ALL =
+            List.of(FEATURE_LEVEL, CLUSTER_ID, LAST_PURGE, NOTIFY_CURSORS, NOTIFY_PROBLEMS, LAST_RESTORE);
 
     private ClusterSwitches() {}
 

@@ -52,7 +52,7 @@ public final class NamingStorage {
             .sized(ServiceBytes::service)
             .restoredBy(ServiceRestore::commands)
             .replacesIf(ServiceRestore::covers)
-            .verifiedBy(ServiceRestore::missing);
+            .verifiedBy((key, service) -> "service " + key.groupedName(), ServiceRestore::missing);
 
     static final List<CommandKind> COMMANDS = List.of(
             command(PutInstance.class, CommandCase.PUT_INSTANCE, FeatureLevel.BASE)

@@ -56,6 +56,7 @@ public final class RecordKind<K, V> {
     private ToLongBiFunction<K, V> size = (key, value) -> 0;
     private BiFunction<K, V, Stream<PersistentCommand>> commands = (key, value) -> Stream.empty();
     private BiPredicate<V, V> covers = Object::equals;
+    private @Nullable BiFunction<K, V, String> name;
     private @Nullable Check<K, V> check;
 
     private RecordKind(
@@ -129,11 +130,13 @@ public final class RecordKind<K, V> {
     /** Likewise, with a comparison of the saved and the present value that allows for what a cluster changes by itself. */
     RecordKind<K, V> verifiedAs(BiFunction<K, V, String> name, BiPredicate<V, @Nullable V> restored) {
         return verifiedBy(
+                name,
                 (key, saved, present) -> restored.test(saved, present) ? List.of() : List.of(name.apply(key, saved)));
     }
 
     /** Likewise, for a value whose parts are reported separately. */
-    RecordKind<K, V> verifiedBy(Check<K, V> check) {
+    RecordKind<K, V> verifiedBy(BiFunction<K, V, String> name, Check<K, V> check) {
+        this.name = name;
         this.check = check;
         return this;
     }
@@ -195,6 +198,18 @@ public final class RecordKind<K, V> {
         public boolean covers(PersistentState state) {
             V present = kind.finder.find(state, key, value);
             return present != null && kind.covers.test(value, present);
+        }
+
+        /** Returns the record that a state has in the place of this portable one, or null. */
+        public @Nullable StoredRecord<?, ?> counterpartIn(PersistentState state) {
+            V present = kind.finder.find(state, key, value);
+            return present == null ? null : kind.record(key, present);
+        }
+
+        /** Names this portable record for an operator. */
+        public String name() {
+            return Objects.requireNonNull(kind.name, "the kind lacks verifiedAs")
+                    .apply(key, value);
         }
 
         /** Names what a state lacks of this portable record. */

@@ -1,5 +1,7 @@
 package io.registry.server.core.query;
 
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.client.InstanceBytes;
@@ -39,6 +41,27 @@ public final class Discovery {
     /** Returns whether consumers may be answered now. Otherwise a service or an instance may only seem absent. */
     public boolean isReady() {
         return readiness.isAnswering() && readiness.statusForCalls().equals("UP");
+    }
+
+    /** Returns whether a service may only seem empty or absent, because its providers are returning after a restore. */
+    public boolean awaitsProviders() {
+        return readiness.awaitsProviders();
+    }
+
+    /** Call before a consumer is told which services exist. Throws while the node {@link #awaitsProviders}. */
+    public void requireAllServices() {
+        if (awaitsProviders()) {
+            // Clients take NOT_READY for a broken connection, which would also hold up their registrations.
+            throw new RegistryException(
+                    ErrorCode.OVERLOADED, "providers are registering again after a restore, please try again later!");
+        }
+    }
+
+    /** Call before a consumer is given a list. Throws if the list is empty while the node {@link #awaitsProviders}. */
+    public void requireKnown(ServiceKey key, Selection selection) {
+        if (awaitsProviders() && payload(key, selection).count() == 0) {
+            requireAllServices();
+        }
     }
 
     /** Returns the services of a namespace, or of all namespaces if it is null. */

@@ -30,7 +30,7 @@ class BoundedLogTest {
 
     private final PersistentStore store = new PersistentStore();
     private final LateLog log = new LateLog(store);
-    private final BoundedLog bounded = new BoundedLog(log, store, BYTES_MAX);
+    private final BoundedLog bounded = new BoundedLog(log, store, BYTES_MAX, () -> false);
 
     @Test
     @Tag("slow")

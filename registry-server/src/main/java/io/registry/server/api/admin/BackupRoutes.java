@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exports all persistent state as one file, and restores it into an empty registry. One call runs at a time, so
+ * Exports all persistent state as one file, and restores it. One call runs at a time, so
  * transfers hold at most one thread. An upload goes to a temporary file first.
  */
 final class BackupRoutes {
@@ -56,6 +56,10 @@ final class BackupRoutes {
                     "allowStale", "Export even if this member may lack acknowledged changes.")
             .orElse(false);
 
+    private static final Param.Given<Boolean> CONFIRMED = Param.bool(
+                    "confirmed", "Restore into a cluster that is in use, which brings back what was removed since.")
+            .orElse(false);
+
     /** The deadline for one upload or download. */
     private static final Duration TRANSFER_MAX = Duration.ofMinutes(10);
 
@@ -65,6 +69,8 @@ final class BackupRoutes {
     private static final int CHUNK = 1 << 16;
 
     record Progress(long done, long total) {}
+
+    record Logins(boolean endAtRestore) {}
 
     record Summary(
             long changes,
@@ -85,6 +91,7 @@ final class BackupRoutes {
     private final Source source;
     private final LongSupplier nanos;
     private final Place place;
+    private final boolean restoreEndsLogins;
 
     private final Semaphore turn = new Semaphore(1);
 
@@ -113,7 +120,8 @@ final class BackupRoutes {
             Readiness readiness,
             Source source,
             LongSupplier nanos,
-            Place place) {
+            Place place,
+            boolean restoreEndsLogins) {
         this.log = log;
         this.store = store;
         this.restore = restore;
@@ -121,6 +129,7 @@ final class BackupRoutes {
         this.source = source;
         this.nanos = nanos;
         this.place = place;
+        this.restoreEndsLogins = restoreEndsLogins;
     }
 
     void addTo(Routes routes) {
@@ -128,6 +137,14 @@ final class BackupRoutes {
         group.with(Access.ADMINISTER.audited(Audit.ALWAYS)).get("/backup", exportOperation());
         group.with(Access.CHANGE_ACCOUNTS).post("/restore", restoreOperation());
         group.get("/restore", progressOperation());
+        group.get("/restore/logins", loginsOperation());
+    }
+
+    private Operation loginsOperation() {
+        return Operation.of(
+                        "Tells whether a restore ends the logins of running applications, because the keys that sign them are generated.",
+                        call -> RecordJson.success(new Logins(restoreEndsLogins)))
+                .returns(Logins.class);
     }
 
     private Operation exportOperation() {
@@ -138,6 +155,9 @@ final class BackupRoutes {
 
     private @Nullable Response export(HttpServletRequest request, HttpServletResponse response) throws IOException {
         boolean allowStale = Params.parse(request.getQueryString(), new byte[0]).get(ALLOW_STALE);
+        if (!readiness.isServing()) {
+            throw readiness.refusal();
+        }
         return exclusively(() -> download(allowStale ? store.state() : currentState(), response));
     }
 
@@ -157,9 +177,6 @@ final class BackupRoutes {
     }
 
     private @Nullable Response exclusively(Step step) throws IOException {
-        if (!readiness.isServing()) {
-            throw new RegistryException(ErrorCode.NOT_READY, "server is not ready, please try again later!");
-        }
         if (!awaitTurn()) {
             throw new RegistryException(
                     ErrorCode.OVERLOADED, "a backup or a restore is in progress (expected: one at a time)");
@@ -207,13 +224,21 @@ final class BackupRoutes {
 
     private Operation restoreOperation() {
         return Operation.stream(
-                        "Restores a backup into an empty registry.",
-                        (request, response) -> exclusively(() -> upload(request)))
+                        "Restores a backup into a new registry, or after a confirmation into its own.", this::restore)
+                .params(CONFIRMED)
                 .upload(FILE_TYPE)
                 .returns(Summary.class);
     }
 
-    private @Nullable Response upload(HttpServletRequest request) throws IOException {
+    private @Nullable Response restore(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        boolean confirmed = Params.parse(request.getQueryString(), new byte[0]).get(CONFIRMED);
+        if (!readiness.isServing() && readiness.phase() != Readiness.Phase.AWAITING_RESTORE) {
+            throw readiness.refusal();
+        }
+        return exclusively(() -> upload(request, confirmed));
+    }
+
+    private @Nullable Response upload(HttpServletRequest request, boolean confirmed) throws IOException {
         restore.begin();
         long length = request.getContentLengthLong();
         if (length < 0) {
@@ -240,7 +265,7 @@ final class BackupRoutes {
                         place.limit().stateBytes());
             }
             LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
-            restore.run(backup);
+            restore.run(backup, confirmed);
             LOG.info("restore is complete: changes={}", backup.counts().changes());
             LOG.warn("restore: {}", backup.revivalWarning());
             return RecordJson.success(summary(backup));

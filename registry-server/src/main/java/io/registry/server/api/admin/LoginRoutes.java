@@ -76,7 +76,10 @@ final class LoginRoutes {
     private Response login(HttpCall call) {
         String user = call.params().get(USER);
         String password = call.params().get(PASSWORD);
-        if (readiness.phase() == Readiness.Phase.STARTING) {
+        // Until a restore has brought the other users, their logins must neither be refused for good nor count as
+        // failed.
+        boolean restores = readiness.phase() == Readiness.Phase.AWAITING_RESTORE && user.equals(Account.ADMINISTRATOR);
+        if (readiness.isStarting() && !restores) {
             throw new RegistryException(ErrorCode.NOT_READY, "server is starting, please try again later!");
         }
         logins.requireAccounts();

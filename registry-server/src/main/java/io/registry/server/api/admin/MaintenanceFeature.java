@@ -13,6 +13,7 @@ import io.registry.server.storage.Restore;
 import io.registry.server.storage.RestoreLimit;
 import io.registry.server.storage.ScheduledBackups;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -24,19 +25,23 @@ import org.slf4j.event.Level;
 /** The HTTP calls of switches, namespaces, log levels and backups; and the scheduled backups. */
 public final class MaintenanceFeature implements Feature {
 
+    private static final Duration RESTORE_CHECK = Duration.ofSeconds(2);
+
     /**
      * The settings of backups.
      *
      * @param address this node's HTTP address
      * @param dataDir backups pass through it, and leave {@code diskReserve} bytes free there
      * @param schedule null unless backups are scheduled
+     * @param restoreEndsLogins whether applications must log in, with keys that only the data directories have
      */
     public record Config(
             String address,
             Path dataDir,
             long diskReserve,
             RestoreLimit limit,
-            @Nullable BackupSchedule schedule) {}
+            @Nullable BackupSchedule schedule,
+            boolean restoreEndsLogins) {}
 
     private final NodeContext node;
     private final String address;
@@ -55,7 +60,15 @@ public final class MaintenanceFeature implements Feature {
         this.setLogLevel = setLogLevel;
         PersistentStore store = node.core().local().store();
         BackupRoutes.Place place = new BackupRoutes.Place(config.dataDir(), config.diskReserve(), config.limit());
-        backups = new BackupRoutes(node.log(), store, restore, node.readiness(), source::get, node.nanos(), place);
+        backups = new BackupRoutes(
+                node.log(),
+                store,
+                restore,
+                node.readiness(),
+                source::get,
+                node.nanos(),
+                place,
+                config.restoreEndsLogins());
         // A thread of their own, because their disk may be slow.
         Executor files = node.threads().serial("registry-backups");
         BackupSchedule schedule = config.schedule();
@@ -98,6 +111,12 @@ public final class MaintenanceFeature implements Feature {
     public void serving() {
         if (scheduled != null) {
             scheduled.start();
+            followRestores(scheduled);
         }
+    }
+
+    private void followRestores(ScheduledBackups backups) {
+        backups.followRestore();
+        var unused = node.loop().after(RESTORE_CHECK, () -> followRestores(backups));
     }
 }

@@ -4,6 +4,7 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.HeartbeatResult;
 import io.registry.server.core.command.InstanceOperator;
 import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.Selection;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.Operation;
@@ -72,6 +73,8 @@ final class ClientInstanceRoutes {
 
     private Response list(HttpCall call) {
         ServiceKey service = call.params().get(ServiceNames.SERVICE);
-        return encoding.fill(call, AROUND_LIST, discovery.payload(service, InstanceParams.SELECTION.of(call)));
+        Selection selection = InstanceParams.SELECTION.of(call);
+        discovery.requireKnown(service, selection);
+        return encoding.fill(call, AROUND_LIST, discovery.payload(service, selection));
     }
 }

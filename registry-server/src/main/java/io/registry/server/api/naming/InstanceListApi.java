@@ -71,6 +71,7 @@ final class InstanceListApi {
     }
 
     private ServiceAnswer find(HttpCall call, ServiceKey service, Selection selection, int udpPort) {
+        discovery.requireKnown(service, selection);
         // Push only to the request's source address, so that a caller cannot direct datagrams at other hosts.
         if (udpPort > 0 && udpPort <= 65_535 && switches.pushEnabled() && agents.listens(call.agent())) {
             String agent = call.agent();

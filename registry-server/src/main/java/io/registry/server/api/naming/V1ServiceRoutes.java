@@ -197,6 +197,7 @@ public final class V1ServiceRoutes {
     }
 
     private Response list(HttpCall call) {
+        discovery.requireAllServices();
         Params params = call.params();
         Page<String> names = PageBody.rows(
                 params.get(PAGING)
@@ -212,6 +213,7 @@ public final class V1ServiceRoutes {
     }
 
     private Response names(HttpCall call) {
+        discovery.requireAllServices();
         String namespace = call.params().get(ANY_NAMESPACE);
         Predicate<String> wanted = Glob.containing(call.params().get(EXPRESSION));
         Map<String, List<String>> byNamespace = new TreeMap<>();

@@ -65,6 +65,7 @@ final class V2ServiceRoutes {
     }
 
     private Response list(HttpCall call) {
+        discovery.requireAllServices();
         Params params = call.params();
         Page<String> names = PageBody.rows(
                 params.get(PAGING)

@@ -1,0 +1,110 @@
+package io.registry.server.boot;
+
+import io.registry.server.core.command.Readiness;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.storage.RestoreMark;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node from serving until its cluster has data, and then gives the providers time to return. Each member decides
+ * by the replicated state, so it does not matter which one gets the restore, or whether any restarts meanwhile.
+ *
+ * <p><b>Threading</b>: thread-safe.
+ */
+final class RestoreWait implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryNode.class);
+
+    /** Eureka's clients are the last to register again, at a heartbeat that comes every 30 s. */
+    private static final Duration PROVIDERS_RETURN = Duration.ofSeconds(40);
+
+    /** The state is polled, because a snapshot that differs only in a switch notifies nobody. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private final PersistentStore store;
+    private final Readiness readiness;
+    private final LongSupplier wallMillis;
+    private final ScheduledExecutorService timer;
+    private final Runnable serve;
+
+    /** Held while the node begins to serve, so that its stop comes wholly before or after that. */
+    private final Lock deciding = new ReentrantLock();
+
+    private boolean closed;
+
+    /** {@code serve} runs once, and may block for a short time. */
+    RestoreWait(
+            PersistentStore store,
+            Readiness readiness,
+            LongSupplier wallMillis,
+            ScheduledExecutorService timer,
+            Runnable serve) {
+        this.store = store;
+        this.readiness = readiness;
+        this.wallMillis = wallMillis;
+        this.timer = timer;
+        this.serve = serve;
+    }
+
+    /** Call when the state has loaded. If the cluster has data, the node serves before this returns. */
+    void start() {
+        if (RestoreMark.lacksData(store.state())) {
+            readiness.enter(Readiness.Phase.AWAITING_RESTORE);
+            LOG.warn("awaiting a restore: no client is served until 'registry restore' has finished");
+            checkLater();
+            return;
+        }
+        // The others may have finished a moment ago.
+        RestoreMark mark = RestoreMark.of(store.state());
+        long since = Math.max(0, wallMillis.getAsLong() - mark.finishedMillis());
+        serve(mark.intoNew() ? PROVIDERS_RETURN.minusMillis(since) : Duration.ZERO);
+    }
+
+    private void checkLater() {
+        var unused = timer.schedule(this::check, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void check() {
+        if (RestoreMark.lacksData(store.state())) {
+            checkLater();
+            return;
+        }
+        deciding.lock();
+        try {
+            if (!closed) {
+                LOG.info("the cluster has its data: serving, but no empty list for {} s", PROVIDERS_RETURN.toSeconds());
+                serve(PROVIDERS_RETURN);
+            }
+        } finally {
+            deciding.unlock();
+        }
+    }
+
+    private void serve(Duration withoutEmptyLists) {
+        boolean awaitsProviders = withoutEmptyLists.toMillis() > 0;
+        readiness.awaitProviders(awaitsProviders);
+        serve.run();
+        if (awaitsProviders) {
+            var unused = timer.schedule(
+                    () -> readiness.awaitProviders(false), withoutEmptyLists.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** After this, the node does not begin to serve. */
+    @Override
+    public void close() {
+        deciding.lock();
+        try {
+            closed = true;
+        } finally {
+            deciding.unlock();
+        }
+    }
+}

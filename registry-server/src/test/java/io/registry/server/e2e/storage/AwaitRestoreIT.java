@@ -1,0 +1,242 @@
+package io.registry.server.e2e.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.server.core.model.naming.Namespace;
+import io.registry.server.core.persistent.AdminCommand;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.http.Route;
+import io.registry.server.http.Routes;
+import io.registry.server.storage.BackupFile;
+import io.registry.server.storage.BackupSource;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Message;
+import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.SdkConnection;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.network.Place;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** What a server with {@code registry.backup.await-restore} answers before, during and after its restore. */
+@Tag("storage")
+class AwaitRestoreIT {
+
+    private static final String AWAIT = "--registry.backup.await-restore=true";
+    private static final String RESTORE = "/v3/admin/core/ops/restore";
+    private static final String PROBLEMS = "/v3/admin/core/state/problems";
+    private static final String ENTRY = "/v1/cs/configs?group=G&dataId=rules";
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    /** Enough for a restore to last until a test has seen its progress. */
+    private static final int MANY = 20_000;
+
+    private static final List<String> LISTS = List.of(
+            "/v1/ns/instance/list?serviceName=",
+            "/v2/ns/instance/list?serviceName=",
+            "/v3/client/ns/instance/list?serviceName=");
+
+    private final int dnsPort = Ports.free();
+
+    @Test
+    void noProtocolCallsAnythingAbsentUntilTheProvidersHadTimeToReturn() throws IOException {
+        byte[] backup;
+        try (TestServer lost = TestServer.start()) {
+            lost.http().post(ENTRY + "&content=saved").ok();
+            lost.http()
+                    .post("/v1/ns/service?serviceName=defined&ephemeral=true")
+                    .ok();
+            backup = lost.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
+        }
+        try (TestServer server = TestServer.prepared(
+                false,
+                onLoopback(),
+                List.of(AWAIT, "--registry.dns.port=" + dnsPort, "--registry.dns.domain=registry"))) {
+            launchAwaiting(server);
+            assertNothingIsServed(server);
+
+            upload(server, backup).join().ok();
+            server.awaitReady();
+
+            assertThat(server.http().get(ENTRY).ok()).isEqualTo("saved");
+            assertThat(server.http().get(PROBLEMS).data()).isEmpty();
+            assertOnlyInstancesAreListed(server);
+            server.stop();
+            server.restart();
+            server.http().get(LISTS.get(0) + "absent").expect(503);
+        }
+    }
+
+    private void assertNothingIsServed(TestServer server) {
+        Http http = server.http();
+        assertThat(server.passesProbe("liveness")).isTrue();
+        assertThat(server.isReady()).isFalse();
+        assertThat(server.bean(Routes.class).all())
+                .filteredOn(route -> route.path().matches(".*/(ns|cs|eureka|prometheus)(/.*)?")
+                        && !route.path().endsWith("/switches"))
+                .hasSizeGreaterThan(200)
+                .filteredOn(route -> !isUnavailable(http, route))
+                .extracting(route -> route.method() + " " + route.path())
+                .isEmpty();
+        http.put("/v1/ns/operator/switches?entry=pushEnabled&value=false&debug=false")
+                .expect(503);
+        http.post("/v1/console/namespaces?customNamespaceId=n&namespaceName=n").expect(503);
+        http.post("/v3/auth/user?username=ann&password=the-password-of-ann").expect(503);
+        assertThat(http.get("/v3/admin/core/ops/backup").expect(503).body()).contains("awaits the restore");
+        assertThat(http.login("nacos", Administrator.PASSWORD)).isNotEmpty();
+        http.anonymous()
+                .form("username", "shop", "password", "restored-later")
+                .post("/v1/auth/login")
+                .expect(503);
+        try (SdkConnection connection = SdkConnection.open(server.port())) {
+            assertThat(connection.check().errorCode()).isEqualTo(300);
+            connection.setup(SdkConnection.SETUP);
+            assertThat(new ConfigClient(connection, "G", "").query("rules").type())
+                    .isEqualTo("ErrorResponse");
+        }
+        assertThatThrownBy(() -> resolve("absent", Type.A)).isInstanceOf(IOException.class);
+    }
+
+    private static boolean isUnavailable(Http http, Route route) {
+        return http.exchange(route.method(), route.path().replaceAll("\\{[^}]+}", "any"))
+                        .statusCode()
+                == 503;
+    }
+
+    private void assertOnlyInstancesAreListed(TestServer server) throws IOException {
+        Http http = server.http();
+        try (NamingClient client = NamingClient.on(server.port()).group("DEFAULT_GROUP")) {
+            assertThat(client.register("orders", "127.0.0.5", 80).resultCode()).isEqualTo(200);
+
+            assertThat(client.subscribe("orders").addresses()).containsExactly("127.0.0.5:80");
+            assertThat(List.of(
+                            client.query("absent"),
+                            client.subscribe("defined"),
+                            client.subscribe("orders", "other-cluster"),
+                            client.list(1, 10),
+                            client.fuzzyWatch("public>>*>>*", "WATCH", true, List.of())))
+                    .allSatisfy(refusal -> assertThat(refusal.text("message")).contains("after a restore"))
+                    .extracting(Message::type)
+                    .as("after this type, nacos-client would give up its connection")
+                    .doesNotContain("ErrorResponse");
+            for (String list : LISTS) {
+                assertThat(http.get(list + "orders").ok()).contains("127.0.0.5");
+                http.get(list + "defined").expect(503);
+            }
+            for (String path : List.of(
+                    "/v1/ns/service/list?pageNo=1&pageSize=9",
+                    "/v2/ns/service/list",
+                    "/v1/ns/service/names",
+                    "/eureka/apps",
+                    "/prometheus")) {
+                http.get(path).expect(503);
+            }
+            assertThat(resolve("orders", Type.A)).isEqualTo(Rcode.NOERROR);
+            assertThat(resolve("orders", Type.AAAA)).isEqualTo(Rcode.NOERROR);
+            assertThatThrownBy(() -> resolve("absent", Type.A)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> resolve("defined", Type.A)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void theWaitOutlastsAnInterruptedRestoreAndARestart() throws IOException {
+        PersistentStore saved = new PersistentStore();
+        for (int i = 0; i < MANY; i++) {
+            saved.apply(new AdminCommand.PutNamespace(new Namespace("n" + i, "n" + i, "")));
+        }
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        BackupFile.write(
+                new BackupSource(1, "registry", "lost"), saved.state(), BackupFile.stateBytes(saved.state()), backup);
+        try (TestServer server = TestServer.prepared(true, onLoopback(), List.of(AWAIT))) {
+            launchAwaiting(server);
+
+            var unused = upload(server, backup.toByteArray());
+            Await.until(
+                    "the restore has begun",
+                    SOON,
+                    Duration.ofMillis(10),
+                    () -> server.http().get(RESTORE).data().required("done").asInt() > 0);
+            server.kill();
+            launchAwaiting(server);
+
+            server.http().get(ENTRY).expect(503);
+            upload(server, backup.toByteArray()).join().ok();
+            server.awaitReady();
+            server.http().get(ENTRY).expect(404);
+        }
+    }
+
+    @Test
+    void aServerThatHasDataServesAtOnce() {
+        try (TestServer before = TestServer.start()) {
+            before.http().post(ENTRY + "&content=kept").ok();
+            before.stop();
+            try (TestServer server = before.with(AWAIT)) {
+                server.restart();
+
+                assertThat(server.http().get(ENTRY).ok()).isEqualTo("kept");
+                server.http().post(ENTRY + "&content=changed").ok();
+                server.http().get(LISTS.get(0) + "absent").ok();
+            }
+        }
+    }
+
+    @Test
+    void aStartWithoutTheSettingEndsTheWait() {
+        try (TestServer waiting = TestServer.prepared(false, onLoopback(), List.of(AWAIT))) {
+            launchAwaiting(waiting);
+            waiting.stop();
+            try (TestServer server = waiting.with()) {
+                server.restart();
+
+                server.http().get(ENTRY).expect(404);
+            }
+        }
+    }
+
+    private static Place onLoopback() {
+        return Place.onLoopback(Ports.free());
+    }
+
+    private static void launchAwaiting(TestServer server) {
+        server.launch();
+        Await.until(
+                "the server says what it awaits",
+                SOON,
+                () -> server.http().succeeds(PROBLEMS)
+                        && server.http().get(PROBLEMS).ok().contains("awaits the restore of a backup"));
+    }
+
+    private static CompletableFuture<Http.Response> upload(TestServer server, byte[] backup) {
+        return server.http()
+                .timeout(Duration.ofMinutes(5))
+                .body("application/octet-stream", backup)
+                .start("POST", RESTORE);
+    }
+
+    /** Asks over TCP, where a server that withholds its answer closes the connection. */
+    private int resolve(String service, int type) throws IOException {
+        SimpleResolver resolver = new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), dnsPort));
+        resolver.setTCP(true);
+        Record question = Record.newRecord(Name.fromString(service + ".registry."), type, DClass.IN);
+        return resolver.send(org.xbill.DNS.Message.newQuery(question)).getRcode();
+    }
+}
