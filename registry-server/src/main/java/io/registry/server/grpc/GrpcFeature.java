@@ -40,6 +40,7 @@ public final class GrpcFeature implements Feature {
                         operators.instances(),
                         node.core().subscriberWait(),
                         node.discovery(),
+                        node.clock()::wallMillis,
                         batchMax),
                 new ConfigRequests(node.configuration(), node.core().configListeners(), authorizer, textCacheBytes),
                 counters,

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ public final class NamingCalls {
     private final InstanceOperator instances;
     private final SubscriberWait subscribers;
     private final Discovery discovery;
+    private final ProviderWait providerWait;
     private final ServiceNameResponses names;
     private final int batchMax;
 
@@ -58,11 +60,13 @@ public final class NamingCalls {
             InstanceOperator instances,
             SubscriberWait subscribers,
             Discovery discovery,
+            LongSupplier wallMillis,
             int batchMax) {
         this.connections = connections;
         this.instances = instances;
         this.subscribers = subscribers;
         this.discovery = discovery;
+        this.providerWait = new ProviderWait(discovery, wallMillis);
         this.names = new ServiceNameResponses(discovery);
         this.batchMax = batchMax;
     }
@@ -174,9 +178,12 @@ public final class NamingCalls {
         ServiceKey service = RequestChecks.service(request);
         Selection selection = caller.connection().selection(RequestChecks.clusters(request.clusters()), false);
         if (request.subscribe()) {
-            discovery.requireKnown(service, selection);
-            return connections
-                    .subscribe(caller.client(), service, selection)
+            return providerWait
+                    .then(
+                            caller.connection(),
+                            service,
+                            selection,
+                            () -> connections.subscribe(caller.client(), service, selection))
                     .thenApply(found -> encode(caller, found, NamingCalls::subscribed));
         }
         return connections.unsubscribe(caller.client(), service, selection).thenApply(done -> {

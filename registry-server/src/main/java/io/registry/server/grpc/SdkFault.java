@@ -21,7 +21,15 @@ enum SdkFault {
      * Leaves its former connection open after a reconnect, and keeps answering on that stream. Only the connection in
      * use carries requests, at least one in 10 s.
      */
-    LEAVES_CONNECTIONS_OPEN("Nacos-CSharp-Client");
+    LEAVES_CONNECTIONS_OPEN("Nacos-CSharp-Client"),
+
+    /** Subscribes at the first lookup after a reconnect, and fails that lookup instead of using the list that it has. */
+    FORGETS_LIST(
+            "Nacos-Java-Client:v2.0.",
+            "Nacos-Java-Client:v2.1.",
+            "Nacos-Java-Client:v2.2.",
+            "Nacos-Java-Client:v2.3.",
+            "Nacos-Java-Client:v2.4.");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     private final List<String> sdks;

@@ -120,7 +120,12 @@ final class GrpcFixture {
 
     static NamingCalls namingCalls(CoreFixture core) {
         return new NamingCalls(
-                core.operators.connections(), core.operators.instances(), core.subscriberWait, core.discovery, 1_000);
+                core.operators.connections(),
+                core.operators.instances(),
+                core.subscriberWait,
+                core.discovery,
+                System::currentTimeMillis,
+                1_000);
     }
 
     private final class Closing implements Sockets {

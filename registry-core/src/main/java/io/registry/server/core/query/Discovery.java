@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Discovery {
 
+    /** Why a consumer is refused while the node {@link #awaitsProviders}. */
+    public static final String PROVIDERS_RETURN =
+            "providers are registering again after a restore, please try again later!";
+
     private final ServiceManager services;
     private final ReferenceTime time;
     private final Readiness readiness;
@@ -52,14 +56,18 @@ public final class Discovery {
     public void requireAllServices() {
         if (awaitsProviders()) {
             // Clients take NOT_READY for a broken connection, which would also hold up their registrations.
-            throw new RegistryException(
-                    ErrorCode.OVERLOADED, "providers are registering again after a restore, please try again later!");
+            throw new RegistryException(ErrorCode.OVERLOADED, PROVIDERS_RETURN);
         }
     }
 
-    /** Call before a consumer is given a list. Throws if the list is empty while the node {@link #awaitsProviders}. */
+    /** Returns false if the list is empty while the node {@link #awaitsProviders}. */
+    public boolean isKnown(ServiceKey key, Selection selection) {
+        return !awaitsProviders() || payload(key, selection).count() > 0;
+    }
+
+    /** Call before a consumer is given a list. Throws unless it {@link #isKnown}. */
     public void requireKnown(ServiceKey key, Selection selection) {
-        if (awaitsProviders() && payload(key, selection).count() == 0) {
+        if (!isKnown(key, selection)) {
             requireAllServices();
         }
     }

@@ -78,6 +78,7 @@ class AwaitRestoreIT {
 
             assertThat(server.http().get(ENTRY).ok()).isEqualTo("saved");
             assertThat(server.http().get(PROBLEMS).data()).isEmpty();
+            assertAnOlderClientWaitsForAProvider(server);
             assertOnlyInstancesAreListed(server);
             server.stop();
             server.restart();
@@ -119,6 +120,24 @@ class AwaitRestoreIT {
         return http.exchange(route.method(), route.path().replaceAll("\\{[^}]+}", "any"))
                         .statusCode()
                 == 503;
+    }
+
+    private static void assertAnOlderClientWaitsForAProvider(TestServer server) {
+        try (NamingClient provider = NamingClient.on(server.port());
+                SdkConnection older = SdkConnection.open(server.port())) {
+            older.check();
+            older.setup(SdkConnection.SETUP.replace("v2.5.1", "v2.4.2"));
+            String subscription = provider.body("late", "subscribe", true, "clusters", "");
+
+            assertThat(older.request("SubscribeServiceRequest", subscription).type())
+                    .as("the type after which the client asks again")
+                    .isEqualTo("ErrorResponse");
+            CompletableFuture<Message> again = older.requestAsync("SubscribeServiceRequest", subscription);
+            older.healthCheck();
+            provider.register("late", "127.0.0.6", 80);
+
+            assertThat(again.join().addresses()).containsExactly("127.0.0.6:80");
+        }
     }
 
     private void assertOnlyInstancesAreListed(TestServer server) throws IOException {
