@@ -6,19 +6,29 @@ import java.util.List;
 /** Spring Cloud Alibaba, with Nacos's load balancer. */
 final class SpringFramework implements Framework {
 
-    private final ForeignApplication application = compile();
+    private static final SpringRelease LATEST = new SpringRelease("4.0.0", "2025.1.0", "2025.1.0.0");
+
+    private final ForeignApplication application;
     private final String registry;
     private final List<String> settings;
 
     /** {@code settings} are further arguments of all applications, such as a login. */
     SpringFramework(String registry, String... settings) {
+        this(LATEST, registry, settings);
+    }
+
+    SpringFramework(SpringRelease release, String registry, String... settings) {
+        this.application = compile(release);
         this.registry = registry;
         this.settings = List.of(settings);
     }
 
     static ForeignApplication compile() {
-        return new SpringRelease("4.0.0", "2025.1.0", "2025.1.0.0")
-                .compile("spring", "com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config");
+        return compile(LATEST);
+    }
+
+    private static ForeignApplication compile(SpringRelease release) {
+        return release.compile("spring", "com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config");
     }
 
     @Override

@@ -2,13 +2,16 @@ package io.registry.server.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Guide;
 import io.registry.server.testkit.TestCertificates;
+import io.registry.server.testkit.containers.KubernetesNode;
 import io.registry.server.testkit.containers.Namespace;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Takes a release of the chart through its life on a real node, with a login and with TLS on all ports, under
@@ -51,6 +54,55 @@ class KubernetesIT {
             release.awaitPods(3);
             release.change("kubectl delete pod registry-1", 3);
             assertThat(release.members(0, "id")).isEqualTo(ids);
+        }
+    }
+
+    /** Runs the commands of the manual, with a login from before the loss. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void aBackupLeavesAPodAndEntersANewRelease() {
+        Guide guide = Guide.section("kubernetes.md", "## Backup and recovery");
+        String curl = "kubectl exec registry-1 -- curl -sS --fail-with-body http://127.0.0.1:8848/nacos/v1/";
+        try (Namespace namespace = Namespace.create("recovery")) {
+            namespace.install("{}");
+            String login = JsonMapper.shared()
+                    .readTree(namespace.run(curl + "auth/login -d username=nacos -d password="
+                            + namespace.secret("registry", "admin-password")))
+                    .required("accessToken")
+                    .asString();
+            String entry = curl + "cs/configs -d group=G -d dataId=rules -d accessToken=" + login;
+            namespace.run(entry + " -d content=saved");
+            assertThat(namespace
+                            .terminal()
+                            .attempt(guide.line("kubectl exec registry-0 -- bin/registry backup"))
+                            .errors())
+                    .endsWith(", whole")
+                    .doesNotContain("warning");
+            namespace.run(guide.line("kubectl get secret"));
+
+            namespace.run(guide.line("helm uninstall"));
+            namespace.run(guide.line("kubectl delete pvc"));
+            namespace.run("kubectl delete secret registry");
+            namespace.replaceVolumes();
+            namespace.run(guide.line("kubectl create secret"));
+            namespace.run("IMAGE=" + KubernetesNode.assume().serverImage() + "; " + guide.line("helm install")
+                    + " -f small.yaml");
+            namespace.await(
+                    "the member awaits its restore",
+                    () -> namespace
+                            .terminal()
+                            .attempt("kubectl exec registry-0 -- bin/registry status")
+                            .output()
+                            .contains("awaits the restore"));
+            assertThat(namespace
+                            .get("statefulset/registry")
+                            .at("/status/readyReplicas")
+                            .asInt(0))
+                    .isZero();
+            assertThat(namespace.run(guide.line("kubectl exec -i"))).endsWith("restored: -");
+            namespace.run(guide.line("kubectl rollout status"));
+
+            assertThat(namespace.run(entry + " --get")).isEqualTo("saved");
         }
     }
 

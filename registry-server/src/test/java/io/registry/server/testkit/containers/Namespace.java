@@ -114,9 +114,7 @@ public final class Namespace implements AutoCloseable {
      * @param values further values, as YAML
      */
     public void install(String chart, String image, String values) {
-        for (int i = 0; i < REPLICAS_MAX; i++) {
-            addVolume("data-registry-" + i);
-        }
+        addDataVolumes();
         terminal.write("small.yaml", """
                 resources: {requests: {cpu: 50m, memory: 256Mi}}
                 javaOptions: -XX:MaxRAMPercentage=60 -XX:TieredStopAtLevel=1
@@ -125,6 +123,22 @@ public final class Namespace implements AutoCloseable {
         terminal.write("values.yaml", values);
         run("helm install registry '%s' --set image=%s -f small.yaml -f values.yaml".formatted(chart, image));
         run("kubectl rollout status statefulset/registry --timeout=8m");
+    }
+
+    /** Replaces the members' volumes by empty ones, as a storage driver does after their claims were deleted. */
+    public void replaceVolumes() {
+        for (int i = 0; i < REPLICAS_MAX; i++) {
+            String volume = name + "-data-registry-" + i;
+            run("kubectl delete persistentvolume " + volume + "; rm -r '"
+                    + node.volumes().resolve(volume) + "'");
+        }
+        addDataVolumes();
+    }
+
+    private void addDataVolumes() {
+        for (int i = 0; i < REPLICAS_MAX; i++) {
+            addVolume("data-registry-" + i);
+        }
     }
 
     /**
