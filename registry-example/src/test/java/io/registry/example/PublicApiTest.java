@@ -34,7 +34,17 @@ class PublicApiTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"f81950e", "85e8ea5d", "dd614fd5", "072b05f2", "245f3095", "c063da2f", "44b6c4c2", "d874b6b7"})
+            strings = {
+                "f81950e",
+                "85e8ea5d",
+                "dd614fd5",
+                "072b05f2",
+                "245f3095",
+                "c063da2f",
+                "44b6c4c2",
+                "d874b6b7",
+                "314970d6"
+            })
     void noReleasedTypeIsBroken(String release) throws IOException {
         PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api", release + ".txt")));
 

@@ -59,7 +59,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("alone")
 class WholeDayIT {
 
-    private static final String RELEASE = "d874b6b7";
+    private static final String RELEASE = "314970d6";
     private static final String USER = "shop";
     private static final String PASSWORD = TestDirectory.password(USER);
     private static final String ENTRY = "DEFAULT_GROUP/greeter.properties";

@@ -50,9 +50,9 @@ class RollingUpgradeIT {
 
     private final NodeCalls calls = new NodeCalls();
 
-    /** The last release, and the last one with a lower feature level. */
+    /** The last release, and the last one that raises the feature level by itself. */
     static String[] releases() {
-        return System.getProperty("tests.upgrade.from", "d874b6b7,072b05f2").split(",", -1);
+        return System.getProperty("tests.upgrade.from", "314970d6,072b05f2").split(",", -1);
     }
 
     @ParameterizedTest
@@ -74,6 +74,7 @@ class RollingUpgradeIT {
                 int level = switch (release) {
                     case "dd614fd5" -> FeatureLevel.CONDITIONAL_REMOVAL;
                     case "072b05f2" -> FeatureLevel.TRAFFIC;
+                    case "314970d6" -> FeatureLevel.HISTORY_KINDS;
                     default -> FeatureLevel.VERSION_1_1;
                 };
                 writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());

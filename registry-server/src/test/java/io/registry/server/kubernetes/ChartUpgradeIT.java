@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class ChartUpgradeIT {
 
-    private static final String RELEASED_COMMIT = "d874b6b7";
-    private static final String RELEASED_VERSION = "1.4.0";
+    private static final String RELEASED_COMMIT = "314970d6";
+    private static final String RELEASED_VERSION = "1.5.0";
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)

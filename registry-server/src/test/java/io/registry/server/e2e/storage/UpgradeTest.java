@@ -37,6 +37,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>So did d874b6b7, which also had the webhook "hook". Its snapshot says that the webhook was told of an outage of the
  * service "lost". Its log says that the webhook got every change but the last, which created the entry "not-yet-sent".
+ *
+ * <p>314970d6 opened that directory and finalized the upgrade, to level 12. Before and after its snapshot, it filled the
+ * history with Dubbo's entries, edits, and the deleted entries of many namespaces. So a replay of its log must evict the
+ * same versions, which leaves three of the eight entries that were deleted last, in the namespace "prod".
  */
 @Tag("slow")
 class UpgradeTest {
@@ -51,7 +55,8 @@ class UpgradeTest {
                 "/upgrade/245f3095",
                 "/upgrade/c063da2f",
                 "/upgrade/44b6c4c2",
-                "/upgrade/d874b6b7");
+                "/upgrade/d874b6b7",
+                "/upgrade/314970d6");
     }
 
     @ParameterizedTest
