@@ -35,15 +35,15 @@ class PublicApiTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "f81950e",
-                "85e8ea5d",
-                "dd614fd5",
-                "072b05f2",
-                "245f3095",
-                "c063da2f",
-                "44b6c4c2",
-                "d874b6b7",
-                "314970d6"
+                "0.1-first",
+                "0.1-second",
+                "1.0.0-first",
+                "1.0.0-second",
+                "1.1.0",
+                "1.2.0",
+                "1.3.0",
+                "1.4.0",
+                "1.5.0"
             })
     void noReleasedTypeIsBroken(String release) throws IOException {
         PublicApi released = PublicApi.parse(Files.readAllLines(Path.of("src/test/resources/api", release + ".txt")));
@@ -55,8 +55,8 @@ class PublicApiTest {
                         "io.registry.distro.DistroProtocol");
         assertThat(now.breaksSince(released))
                 .as("breaks since %s", release)
-                // 85e8ea5d renamed much of this module, which only the server uses. What it kept is in its own list.
-                .filteredOn(each -> !(release.equals("f81950e") && each.startsWith("io.registry.distro.")))
+                // 0.1-second renamed much of this module, which only the server uses. What it kept is in its own list.
+                .filteredOn(each -> !(release.equals("0.1-first") && each.startsWith("io.registry.distro.")))
                 .isEmpty();
     }
 

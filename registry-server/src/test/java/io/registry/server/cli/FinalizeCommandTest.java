@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.testkit.ReleasedData;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ class FinalizeCommandTest {
 
     @Test
     void whatTheReleaseCannotReadWaitsForTheCommand(@TempDir Path directory) throws IOException {
-        try (TestServer server = ReleasedData.open("/upgrade/dd614fd5")) {
+        try (TestServer server = ReleasedData.open(ReleasedVersion.V1_0_0_FIRST)) {
             Shell shell = shell(server);
             server.stop();
             server.restart();
@@ -40,7 +41,7 @@ class FinalizeCommandTest {
 
     @Test
     void theWayBackToLevelElevenIsOpenUntilTheCommand() throws IOException {
-        try (TestServer server = ReleasedData.open("/upgrade/44b6c4c2")) {
+        try (TestServer server = ReleasedData.open(ReleasedVersion.V1_3_0)) {
             Shell shell = shell(server);
             shell.ok("config put early --text one");
             assertThat(shell.ok("members")).containsPattern("WAY BACK\\R.* open\\R");
@@ -64,7 +65,7 @@ class FinalizeCommandTest {
 
     @Test
     void whatTheReleaseCouldStoreDoesNotWait() throws IOException {
-        try (TestServer server = ReleasedData.open("/upgrade/072b05f2")) {
+        try (TestServer server = ReleasedData.open(ReleasedVersion.V1_0_0_SECOND)) {
             shell(server).ok("token create early");
 
             assertThat(shell(server).ok("members --json")).contains("\"featureLevel\":10,\"finalized\":false");

@@ -2,6 +2,7 @@ package io.registry.server.compat;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.registry.server.testkit.ReleasedVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,19 +16,19 @@ public final class ReleasedServer {
 
     private ReleasedServer() {}
 
-    /** Returns the start script of a commit's server; skips the test where the history lacks that commit. */
-    public static Path startScript(String commit) {
-        return sources(commit).resolve(SCRIPT);
+    /** Returns the start script of a release; skips the test where the history lacks its commit. */
+    public static Path startScript(ReleasedVersion release) {
+        return sources(release).resolve(SCRIPT);
     }
 
-    /** The same for the root of that commit's sources, in which the server is packaged. */
+    /** The same for the root of that release's sources, in which the server is packaged. */
     @SuppressWarnings("try")
-    public static Path sources(String commit) {
-        Path directory = Path.of("target", "foreign", "registry-" + commit).toAbsolutePath();
+    public static Path sources(ReleasedVersion release) {
+        Path directory = Path.of("target", "foreign", "registry-" + release).toAbsolutePath();
         try (var unused = Installer.lock(directory)) {
             // The build writes the script last, after the jar.
             if (!Files.exists(directory.resolve(SCRIPT))) {
-                extract(commit, directory);
+                extract(release.commit(), directory);
                 MavenArtifacts.maven(directory, "-Dmaven.test.skip=true", "-pl", "registry-server", "-am", "package");
             }
             return directory;

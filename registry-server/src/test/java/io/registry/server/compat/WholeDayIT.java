@@ -15,6 +15,7 @@ import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.Program;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.ReverseProxy;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestDirectory;
@@ -59,7 +60,6 @@ import tools.jackson.databind.JsonNode;
 @Tag("alone")
 class WholeDayIT {
 
-    private static final String RELEASE = "314970d6";
     private static final String USER = "shop";
     private static final String PASSWORD = TestDirectory.password(USER);
     private static final String ENTRY = "DEFAULT_GROUP/greeter.properties";
@@ -116,7 +116,7 @@ class WholeDayIT {
     void startTheRelease() throws IOException, LDAPException {
         Program.assume("haproxy");
         assumeTrue(Loopback.has("127.0.0.2"), "needs all loopback addresses");
-        Path released = ReleasedServer.startScript(RELEASE);
+        Path released = ReleasedServer.startScript(ReleasedVersion.latest());
         directory = new TestDirectory();
         directory.person(USER, "dev");
         directoryLink = CutProxy.publishing(

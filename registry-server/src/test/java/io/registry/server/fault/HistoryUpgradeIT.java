@@ -6,6 +6,7 @@ import io.registry.server.compat.ReleasedServer;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
@@ -47,7 +48,7 @@ class HistoryUpgradeIT {
 
     @Test
     void membersKeepTheSameVersionsAtEveryStep() {
-        Path released = ReleasedServer.startScript("d874b6b7");
+        Path released = ReleasedServer.startScript(ReleasedVersion.V1_4_0);
         List<TestServer> upgraded = new ArrayList<>();
         try (TestCluster cluster = TestCluster.forkOn(
                 new LoopbackNetwork(Ports::free),

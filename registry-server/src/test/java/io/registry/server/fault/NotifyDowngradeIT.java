@@ -10,6 +10,7 @@ import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.MockReceiver.Call;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
@@ -37,7 +38,7 @@ class NotifyDowngradeIT {
 
     @Test
     void nothingIsLostOnTheWayBackAndTheOldBackupRestores() {
-        Path released = ReleasedServer.startScript("44b6c4c2");
+        Path released = ReleasedServer.startScript(ReleasedVersion.V1_3_0);
         List<TestServer> current = new ArrayList<>();
         byte[] backup;
         List<String> saved;
@@ -84,7 +85,7 @@ class NotifyDowngradeIT {
 
     @Test
     void version140EndsAnOutageThatThisOneHasAnnouncedAndRepeatsNothing() {
-        Path released = ReleasedServer.startScript("d874b6b7");
+        Path released = ReleasedServer.startScript(ReleasedVersion.V1_4_0);
         String orders = "providers:com.example.Orders::";
         try (MockReceiver hook = new MockReceiver("hook", "json")) {
             List<String> options = MockReceiver.options(hook);

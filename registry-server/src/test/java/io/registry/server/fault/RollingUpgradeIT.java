@@ -9,6 +9,7 @@ import io.registry.server.fault.NodeCalls.Answer;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link Writers} and {@link WatchedLists}. At each stage, all members take writes of every kind that the release knows.
  * Nothing acknowledged is lost, no list is short, and the level stays until the end, although a member is emptied.
  *
- * <p>{@code -Dtests.upgrade.from} names the commits of the releases, which are built into {@code target/foreign}.
+ * <p>{@code -Dtests.upgrade.from} names the releases, such as {@code 1.3.0,1.4.0}. They are built into
+ * {@code target/foreign}.
  */
 @Tag("restarts")
 @Tag("long")
@@ -51,13 +53,15 @@ class RollingUpgradeIT {
     private final NodeCalls calls = new NodeCalls();
 
     /** The last release, and the last one that raises the feature level by itself. */
-    static String[] releases() {
-        return System.getProperty("tests.upgrade.from", "314970d6,072b05f2").split(",", -1);
+    static Stream<ReleasedVersion> releases() {
+        String usual = ReleasedVersion.latest() + "," + ReleasedVersion.V1_0_0_SECOND;
+        return Stream.of(System.getProperty("tests.upgrade.from", usual).split(",", -1))
+                .map(ReleasedVersion::of);
     }
 
     @ParameterizedTest
     @MethodSource("releases")
-    void nothingIsLostAndNoListIsShort(String release, @TempDir Path directory)
+    void nothingIsLostAndNoListIsShort(ReleasedVersion release, @TempDir Path directory)
             throws IOException, InterruptedException {
         Path released = ReleasedServer.startScript(release);
         List<TestServer> upgraded = new ArrayList<>();
@@ -72,9 +76,9 @@ class RollingUpgradeIT {
                     Writers writers = new Writers(1, members)) {
                 List<TestServer> old = List.copyOf(cluster.nodes());
                 int level = switch (release) {
-                    case "dd614fd5" -> FeatureLevel.CONDITIONAL_REMOVAL;
-                    case "072b05f2" -> FeatureLevel.TRAFFIC;
-                    case "314970d6" -> FeatureLevel.HISTORY_KINDS;
+                    case V1_0_0_FIRST -> FeatureLevel.CONDITIONAL_REMOVAL;
+                    case V1_0_0_SECOND -> FeatureLevel.TRAFFIC;
+                    case V1_5_0 -> FeatureLevel.HISTORY_KINDS;
                     default -> FeatureLevel.VERSION_1_1;
                 };
                 writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());

@@ -3,6 +3,7 @@ package io.registry.server.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.containers.Docker;
 import io.registry.server.testkit.containers.Namespace;
 import io.registry.server.testkit.containers.Terminal;
@@ -89,7 +90,8 @@ class ChartInstallIT {
     @Test
     void upgradesTheReleasedChartWithItsValuesAndRollsBack() {
         Terminal.Result archive = host.attempt("git -C '" + Docker.REPOSITORY
-                + "' archive --prefix=released/ dd614fd5 docker/chart docs/alerts.yml >released.tar");
+                + "' archive --prefix=released/ " + ReleasedVersion.V1_0_0_FIRST.commit()
+                + " docker/chart docs/alerts.yml >released.tar");
         assumeTrue(archive.status() == 0, archive.errors());
         host.write(
                 "old.yaml",

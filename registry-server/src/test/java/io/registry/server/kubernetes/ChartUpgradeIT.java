@@ -3,6 +3,7 @@ package io.registry.server.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.ReleasedServer;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.containers.Docker;
 import io.registry.server.testkit.containers.KubernetesNode;
 import io.registry.server.testkit.containers.Namespace;
@@ -23,14 +24,11 @@ import org.junit.jupiter.api.Timeout;
 @Tag("long")
 class ChartUpgradeIT {
 
-    private static final String RELEASED_COMMIT = "314970d6";
-    private static final String RELEASED_VERSION = "1.5.0";
-
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void anUpgradeAndItsRollbackFailNoCall() {
         KubernetesNode node = KubernetesNode.assume();
-        Path released = ReleasedServer.sources(RELEASED_COMMIT);
+        Path released = ReleasedServer.sources(ReleasedVersion.latest());
         String oldImage = node.load(Docker.serverImage(released));
         String newImage = node.serverImage();
         try (Namespace namespace = Namespace.create("upgrade")) {
@@ -47,7 +45,7 @@ class ChartUpgradeIT {
                 release.change("helm rollback registry", 3);
                 assertThat(release.ofPods("status.containerStatuses[0].image")).containsOnly(oldImage);
                 assertThat(namespace.run("kubectl exec registry-0 -- bin/registry --version"))
-                        .contains(RELEASED_VERSION);
+                        .contains(ReleasedVersion.latest().toString());
                 assertThat(release.members(0, "id")).isEqualTo(ids);
             }
         }

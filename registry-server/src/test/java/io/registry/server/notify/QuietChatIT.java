@@ -9,17 +9,16 @@ import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.MockReceiver.Call;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.ReleasedData;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -101,13 +100,12 @@ class QuietChatIT {
     @Test
     void neitherARestoreNorARestartIsNews() throws IOException {
         try (MockReceiver hook = new MockReceiver("hook", "json");
-                TestServer server = start(hook, ReleasedData.NO_EXPIRY, "--registry.access.clients=open");
-                InputStream backup = getClass().getResourceAsStream("/upgrade/44b6c4c2/state.backup")) {
+                TestServer server = start(hook, ReleasedData.NO_EXPIRY, "--registry.access.clients=open")) {
             hook.await("target.added");
 
             server.http()
                     .body(HttpRequest.BodyPublishers.ofByteArray(
-                            Objects.requireNonNull(backup).readAllBytes()))
+                            ReleasedData.file(ReleasedVersion.V1_3_0, "state.backup")))
                     .post("/v3/admin/core/ops/restore")
                     .ok();
             publish(server, "after-the-restore");

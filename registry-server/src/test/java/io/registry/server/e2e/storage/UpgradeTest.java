@@ -6,39 +6,39 @@ import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.ReleasedData;
+import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Opens files that the jars of released commits wrote: a data directory, a backup of the same state, and that server's
- * responses. Those of f81950e are in {@code src/test/resources/upgrade}, those of later commits in a directory below
- * it. Never regenerate them with a newer server.
+ * Opens files that the jars of releases wrote: a data directory, a backup of the same state, and that server's
+ * responses. Each release has a directory in {@code src/test/resources/upgrade}. Never regenerate them with a
+ * newer server.
  *
  * <p>The namespace and user "snapshot" exist only in the Raft snapshot, because their log segment was compacted. Those
- * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 85e8ea5d on, each
+ * named "tail" exist only in the log after it, which also removes one instance of the snapshot. From 0.1-second on, each
  * of the two parts also has configuration entries and a drain without expiry, and the log removes an entry of the
- * snapshot. With dd614fd5, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
- * history, so that its replay must drop the same versions as that server did. With 072b05f2, each part has every kind
+ * snapshot. With 1.0.0-first, each part has versions, descriptions, tags, a rollback and a rewind, and the log fills the
+ * history, so that its replay must drop the same versions as that server did. With 1.0.0-second, each part has every kind
  * of record, among them tokens, a directory user, import marks, gray releases, zones and traffic rules; a purge made the
  * snapshot.
  *
- * <p>245f3095 opened the directory of 072b05f2 and finalized the upgrade. Before and after a snapshot of its own, it
+ * <p>1.1.0 opened the directory of 1.0.0-second and finalized the upgrade. Before and after a snapshot of its own, it
  * stored entries, an instance, a description alone, a token with its creator, a user with groups, and revoked JWTs.
- * c063da2f, which has no new kind of record, opened that directory. It stored entries and an instance before and after a
- * snapshot of its own, and 44b6c4c2 did the same with the result.
+ * 1.2.0, which has no new kind of record, opened that directory. It stored entries and an instance before and after a
+ * snapshot of its own, and 1.3.0 did the same with the result.
  *
- * <p>So did d874b6b7, which also had the webhook "hook". Its snapshot says that the webhook was told of an outage of the
+ * <p>So did 1.4.0, which also had the webhook "hook". Its snapshot says that the webhook was told of an outage of the
  * service "lost". Its log says that the webhook got every change but the last, which created the entry "not-yet-sent".
  *
- * <p>314970d6 opened that directory and finalized the upgrade, to level 12. Before and after its snapshot, it filled the
+ * <p>1.5.0 opened that directory and finalized the upgrade, to level 12. Before and after its snapshot, it filled the
  * history with Dubbo's entries, edits, and the deleted entries of many namespaces. So a replay of its log must evict the
  * same versions, which leaves three of the eight entries that were deleted last, in the namespace "prod".
  */
@@ -46,22 +46,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeTest {
     private static final String RELEASED_LOGIN = Http.basic("nacos", "password of the release");
 
-    static List<String> releases() {
-        return List.of(
-                "/upgrade",
-                "/upgrade/85e8ea5d",
-                "/upgrade/dd614fd5",
-                "/upgrade/072b05f2",
-                "/upgrade/245f3095",
-                "/upgrade/c063da2f",
-                "/upgrade/44b6c4c2",
-                "/upgrade/d874b6b7",
-                "/upgrade/314970d6");
-    }
-
     @ParameterizedTest
-    @MethodSource("releases")
-    void aReleasedDataDirectoryOpensWhole(String release) throws IOException {
+    @EnumSource
+    void aReleasedDataDirectoryOpensWhole(ReleasedVersion release) throws IOException {
         try (TestServer server = ReleasedData.open(release)) {
             assertReleasedState(server, release);
             assertThat(get(server, "/v3/admin/core/ops/flight?kind=gone"))
@@ -73,15 +60,15 @@ class UpgradeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
-    void aReleasedBackupIsRestoredWhole(String release) throws IOException {
-        assertRestoredWhole(resource(release, "state.backup"), release);
+    @EnumSource
+    void aReleasedBackupIsRestoredWhole(ReleasedVersion release) throws IOException {
+        assertRestoredWhole(ReleasedData.file(release, "state.backup"), release);
     }
 
     /** The directory of the last release has every kind of record, and the backup is this server's. */
     @Test
     void aBackupOfEveryKindOfStateIsRestoredWhole() throws IOException {
-        String release = releases().get(releases().size() - 1);
+        ReleasedVersion release = ReleasedVersion.latest();
         byte[] backup;
         try (TestServer server = ReleasedData.open(release)) {
             backup = server.http()
@@ -99,7 +86,7 @@ class UpgradeTest {
         try (MockReceiver hook = new MockReceiver("hook", "json")) {
             List<String> settings = MockReceiver.options(hook);
             settings.add("--registry.notify.problem-after=3s");
-            try (TestServer server = ReleasedData.open("/upgrade/d874b6b7", settings.toArray(String[]::new))) {
+            try (TestServer server = ReleasedData.open(ReleasedVersion.V1_4_0, settings.toArray(String[]::new))) {
                 assertThat(hook.await("not-yet-sent").data("afterGap")).isEqualTo("false");
                 assertThat(hook.await("problem.ended").data("serviceName")).isEqualTo("lost");
                 server.stop();
@@ -113,7 +100,7 @@ class UpgradeTest {
         }
     }
 
-    private static void assertRestoredWhole(byte[] backup, String release) throws IOException {
+    private static void assertRestoredWhole(byte[] backup, ReleasedVersion release) throws IOException {
         try (TestServer server = TestServer.start(ReleasedData.NO_EXPIRY)) {
             Response restored = server.http()
                     .body(HttpRequest.BodyPublishers.ofByteArray(backup))
@@ -124,8 +111,8 @@ class UpgradeTest {
         }
     }
 
-    private static void assertReleasedState(TestServer server, String release) throws IOException {
-        assertThat(new String(resource(release, "responses.txt"), StandardCharsets.UTF_8).lines())
+    private static void assertReleasedState(TestServer server, ReleasedVersion release) throws IOException {
+        assertThat(new String(ReleasedData.file(release, "responses.txt"), StandardCharsets.UTF_8).lines())
                 .isNotEmpty()
                 .allSatisfy(line -> {
                     String[] pathAndBody = line.split(" ", 2);
@@ -139,22 +126,18 @@ class UpgradeTest {
                             .body())
                     .contains("accessToken");
         }
-        if (isAtLeast(release, "072b05f2")) {
+        if (release.isAtLeast(ReleasedVersion.V1_0_0_SECOND)) {
             assertOnlyKeptTokensWork(server, release);
         }
-        if (isAtLeast(release, "245f3095")) {
+        if (release.isAtLeast(ReleasedVersion.V1_1_0)) {
             assertThat(get(server, "/v3/admin/core/ops/backup"))
                     .as("subjects of revoked JWTs")
                     .contains("snapshot-leaver", "tail-leaver");
         }
     }
 
-    private static boolean isAtLeast(String release, String commit) {
-        return releases().indexOf(release) >= releases().indexOf("/upgrade/" + commit);
-    }
-
-    private static void assertOnlyKeptTokensWork(TestServer server, String release) throws IOException {
-        assertThat(new String(resource(release, "tokens.txt"), StandardCharsets.UTF_8).lines())
+    private static void assertOnlyKeptTokensWork(TestServer server, ReleasedVersion release) throws IOException {
+        assertThat(new String(ReleasedData.file(release, "tokens.txt"), StandardCharsets.UTF_8).lines())
                 .hasSize(4)
                 .allSatisfy(line -> {
                     String[] userNameAndToken = line.split(" ", 3);
@@ -165,9 +148,9 @@ class UpgradeTest {
                 });
     }
 
-    /** 85e8ea5d wrongly showed every namespace without configuration entries. */
-    private static String withEntryCounts(String release, String body) {
-        return release.endsWith("85e8ea5d")
+    /** 0.1-second wrongly showed every namespace without configuration entries. */
+    private static String withEntryCounts(ReleasedVersion release, String body) {
+        return release == ReleasedVersion.V0_1_SECOND
                 ? body.replaceAll("(about snapshot[^}]*configCount.:)0", "$12")
                         .replaceAll("(about tail[^}]*configCount.:)0", "$13")
                 : body;
@@ -179,11 +162,5 @@ class UpgradeTest {
 
     private static String get(TestServer server, String path) {
         return server.http().header("Authorization", RELEASED_LOGIN).get(path).body();
-    }
-
-    private static byte[] resource(String release, String name) throws IOException {
-        try (InputStream in = UpgradeTest.class.getResourceAsStream(release + "/" + name)) {
-            return in.readAllBytes();
-        }
     }
 }
