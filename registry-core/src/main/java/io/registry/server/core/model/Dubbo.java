@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Recognizes what Dubbo registers and publishes. Its forms are as narrow as Dubbo allows, but a team's own name can still
  * fit one. Its answers decide what people are shown and warned of, and never what a client is sent or who is admitted.
  *
- * <p>Which entries are generated also decides which versions every member drops, under {@code HistoryRules.LEVEL_12}. So
+ * <p>Which entries are generated also decides which versions every member drops, from {@code HistoryRules.LEVEL_12} on. So
  * those answers must never change; other names need new rules.
  */
 public final class Dubbo {

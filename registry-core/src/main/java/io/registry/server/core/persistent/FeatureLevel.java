@@ -52,14 +52,17 @@ public final class FeatureLevel {
      */
     public static final int VERSION_1_1 = 11;
 
-    /** {@link HistoryRules#LEVEL_12}: versions of Dubbo's generated entries and of deleted entries give way first. */
+    /** {@link HistoryRules#LEVEL_12}: versions of Dubbo's generated entries and of deleted entries are evicted first. */
     public static final int HISTORY_KINDS = 12;
 
+    /** {@link HistoryRules#LEVEL_13}: the latest deletions stay in a full history. */
+    public static final int VERSION_1_6 = 13;
+
     /** The highest level that this server supports. */
-    public static final int SUPPORTED = HISTORY_KINDS;
+    public static final int SUPPORTED = VERSION_1_6;
 
     /** The releases that support a higher level than the release before them. Add one whenever the above rises. */
-    public static final Set<String> RAISING_RELEASES = Set.of("1.1.0", "1.5.0");
+    public static final Set<String> RAISING_RELEASES = Set.of("1.1.0", "1.5.0", "1.6.0");
 
     private FeatureLevel() {}
 
@@ -86,6 +89,7 @@ public final class FeatureLevel {
             case LEVEL_3 -> HISTORY;
             case LEVEL_5 -> HISTORY_SHARES;
             case LEVEL_12 -> HISTORY_KINDS;
+            case LEVEL_13 -> VERSION_1_6;
         };
     }
 

@@ -213,7 +213,7 @@ class ConfigOperatorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4, LEVEL_3", "5, LEVEL_5", "11, LEVEL_5", "12, LEVEL_12"})
+    @CsvSource({"4, LEVEL_3", "5, LEVEL_5", "11, LEVEL_5", "12, LEVEL_12", "13, LEVEL_13"})
     void aWriteHasTheLatestRulesThatAllMembersKnow(int level, HistoryRules rules) {
         ConfigOperator member = operator(new LevelLog(level));
         await(member.publish(ALICE, KEY, text("one"), ""));

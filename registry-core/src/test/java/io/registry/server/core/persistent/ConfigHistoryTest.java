@@ -35,7 +35,7 @@ class ConfigHistoryTest {
 
     private final PersistentStore store = new PersistentStore();
     private long now;
-    private HistoryRules rules = HistoryRules.LEVEL_12;
+    private HistoryRules rules = HistoryRules.LEVEL_13;
 
     @ParameterizedTest
     @EnumSource(HistoryRules.class)
@@ -47,6 +47,18 @@ class ConfigHistoryTest {
                 model.step();
             }
             assertThat(roundTrip(model.real.state())).as("seed %s", seed).isEqualTo(model.real.state());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEVEL_12", "LEVEL_13"})
+    @Tag("slow")
+    void deletionsInManyNamespacesKeepTheVersionsOfANaiveModel(HistoryRules chosen) {
+        for (int seed = 0; seed < 6; seed++) {
+            Model model = new Model(seed, chosen);
+            for (int step = 0; step < 120; step++) {
+                model.stepAmongManyNamespaces();
+            }
         }
     }
 
@@ -344,6 +356,20 @@ class ConfigHistoryTest {
             compare();
         }
 
+        void stepAmongManyNamespaces() {
+            clock += 3;
+            WriteContext context = new WriteContext("", "", clock, clock, 5, 50_000, rules);
+            ConfigKey key = new ConfigKey("n" + random.nextInt(1 + random.nextInt(40)), "G", "e" + random.nextInt(4));
+            String text = clock + "x".repeat(random.nextInt(4) == 0 ? random.nextInt(6_000) : 0);
+            real.apply(new ConfigCommand.PublishConfig(key, edit(text), null, context));
+            change(key, text, context);
+            if (random.nextInt(10) < 4 + seed % 6) {
+                real.apply(new ConfigCommand.DeleteConfig(key, context));
+                change(key, null, context);
+            }
+            compare();
+        }
+
         private void rollBack(WriteContext context) {
             if (!all.isEmpty()) {
                 Change to = all.get(random.nextInt(all.size()));
@@ -438,20 +464,49 @@ class ConfigHistoryTest {
         private Change victimInLargestShare(@Nullable ConfigKey changed, long bytesMax) {
             List<Change> share = List.of();
             for (Change each : firstToPay(bytesMax)) {
-                List<Change> same = ofKind(kind(each)).stream()
-                        .filter(other -> other.key.namespace().equals(each.key.namespace()))
-                        .toList();
-                share = bytes(same) > bytes(share) ? same : share;
+                List<Change> same = shareOf(each);
+                share = bytes(same) > bytes(share) && !isProtected(same, bytesMax) ? same : share;
+            }
+            if (share.isEmpty()) {
+                return oldestDeletedOutsideSmallShares();
             }
             List<Change> own =
                     share.stream().filter(each -> each.key.equals(changed)).toList();
             long entries = share.stream().map(Change::key).distinct().count();
-            boolean spared = rules == HistoryRules.LEVEL_12
-                    && own.size() == 1
-                    && bytes(kept) - bytes(share) + bytes(own) <= bytesMax;
+            boolean spared = hasKinds() && own.size() == 1 && bytes(kept) - bytes(share) + bytes(own) <= bytesMax;
+            spared |= own.size() == 1 && isProtected(own, bytesMax);
             return !spared && bytes(own) > bytes(share) / 4
                     ? own.get(0)
                     : victim(share, bytes(share) / Math.max(4, entries));
+        }
+
+        private List<Change> shareOf(Change change) {
+            return ofKind(kind(change)).stream()
+                    .filter(other -> other.key.namespace().equals(change.key.namespace()))
+                    .toList();
+        }
+
+        private boolean isProtected(List<Change> ofOneKind, long bytesMax) {
+            return rules == HistoryRules.LEVEL_13
+                    && kind(ofOneKind.get(0)).equals("deleted")
+                    && bytes(ofOneKind) <= bytesMax / 8;
+        }
+
+        private Change oldestDeletedOutsideSmallShares() {
+            List<Change> deleted = ofKind("deleted");
+            long namespaces = deleted.stream()
+                    .map(each -> each.key.namespace())
+                    .distinct()
+                    .count();
+            long small = Long.highestOneBit(bytes(deleted) / namespaces / 2);
+            return deleted.stream()
+                    .filter(each -> bytes(shareOf(each)) >= small)
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        private boolean hasKinds() {
+            return rules == HistoryRules.LEVEL_12 || rules == HistoryRules.LEVEL_13;
         }
 
         private List<Change> firstToPay(long bytesMax) {
@@ -468,10 +523,10 @@ class ConfigHistoryTest {
         }
 
         private String kind(Change change) {
-            if (rules == HistoryRules.LEVEL_12 && !change.key.group().equals("G")) {
+            if (hasKinds() && !change.key.group().equals("G")) {
                 return change.key.group();
             }
-            if (rules == HistoryRules.LEVEL_12 && !texts.containsKey(change.key)) {
+            if (hasKinds() && !texts.containsKey(change.key)) {
                 return "deleted";
             }
             return change.before == null && of(change.key).size() == 1 ? "created" : "changed";

@@ -37,7 +37,7 @@ class HistoryKindsTest {
 
     private static final long BOUND = 500_000;
     private static final String OWN = "G";
-    private static final HistoryRules LATEST = HistoryRules.LEVEL_12;
+    private static final HistoryRules LATEST = HistoryRules.LEVEL_13;
 
     private final PersistentStore store = new PersistentStore();
     private HistoryRules rules = LATEST;
@@ -172,8 +172,8 @@ class HistoryKindsTest {
     }
 
     /**
-     * A cluster begins with the older rules, and commands with both mix while it is finalized. A second member loads a snapshot
-     * now and then.
+     * A cluster is upgraded twice, and commands with the older and the newer rules mix while it is finalized. A second member
+     * loads a snapshot now and then.
      */
     @ParameterizedTest
     @MethodSource("seeds")
@@ -182,7 +182,8 @@ class HistoryKindsTest {
         Mix mix = new Mix(new Random(seed * 7_919));
         PersistentStore loaded = new PersistentStore();
         for (int step = 0; step < 1_000; step++) {
-            rules = step + mix.random.nextInt(50) < 300 ? HistoryRules.LEVEL_5 : LATEST;
+            int seen = step + mix.random.nextInt(50);
+            rules = seen < 300 ? HistoryRules.LEVEL_5 : seen < 600 ? HistoryRules.LEVEL_12 : LATEST;
             Function<WriteContext, PersistentCommand> change = mix.change(step);
             PersistentCommand command = change.apply(context(BOUND));
             PersistentStore unbounded = new PersistentStore();
@@ -195,7 +196,7 @@ class HistoryKindsTest {
 
             assertThat(history().bytes()).isLessThanOrEqualTo(BOUND);
             assertThat(ids(loaded.state().history())).as("step %s", step).isEqualTo(ids(history()));
-            if (rules == LATEST) {
+            if (rules != HistoryRules.LEVEL_5) {
                 assertPromises(unbounded.state().history(), lastId, mix.namespaces);
             }
             if (mix.random.nextInt(100) == 0) {

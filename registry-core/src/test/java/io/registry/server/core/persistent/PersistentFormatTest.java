@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pins Raft log entries and snapshots. Fields of one type have different values, so that a swap is detected. */
@@ -290,24 +291,23 @@ class PersistentFormatTest {
         }
     }
 
-    @Test
-    void theRulesOfLevelTwelveKeepTheirBytesAndNeedTheirLevelAlsoWithAMessage() throws IOException {
-        WriteContext context =
-                new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_12, "why");
+    @ParameterizedTest
+    @CsvSource({"12, LEVEL_12", "13, LEVEL_13"})
+    void laterRulesKeepTheirBytesAndNeedTheirLevelAlsoWithAMessage(int level, HistoryRules rules) throws IOException {
+        WriteContext context = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, rules, "why");
         for (PersistentCommand command : List.of(
-                new ConfigCommand.DeleteConfig(CONFIG, context),
-                new ConfigCommand.TrimHistory(29, 30, HistoryRules.LEVEL_12))) {
+                new ConfigCommand.DeleteConfig(CONFIG, context), new ConfigCommand.TrimHistory(29, 30, rules))) {
             byte[] bytes = Golden.verified(
-                    "command." + command.getClass().getSimpleName() + ".level12", CommandCodec.encode(command));
+                    "command." + command.getClass().getSimpleName() + ".level" + level, CommandCodec.encode(command));
 
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         }
-        RandomCommands random = new RandomCommands(12);
+        RandomCommands random = new RandomCommands(level);
         for (int i = 0; i < 1_000; i++) {
             PersistentCommand command = random.next();
-            assertThat(command.featureLevel() == 12)
+            assertThat(command.featureLevel() == level)
                     .as("%s", command)
-                    .isEqualTo(command.toString().contains("rules=LEVEL_12"));
+                    .isEqualTo(command.toString().contains("rules=" + rules));
         }
     }
 

@@ -202,22 +202,22 @@ public final class ConfigHistory {
                     byKey, byId, byAge, bySize, shares, HistoryShares.of(rules, byKey.values()), bytes, marks);
         }
         while (history.bytes > bytesMax && history.size() > 0) {
-            history = history.minus(history.nextToDrop(bytesMax, rules, entries, changed), rules);
+            history = history.minus(history.nextToEvict(bytesMax, rules, entries, changed), rules);
         }
         return history;
     }
 
-    private long nextToDrop(long bytesMax, HistoryRules rules, int entries, @Nullable ConfigKey changed) {
+    private long nextToEvict(long bytesMax, HistoryRules rules, int entries, @Nullable ConfigKey changed) {
         EntryVersions own = changed == null ? EntryVersions.NONE : versionsOf(changed);
         return switch (rules) {
-            case LEVEL_3 -> nextToDropFromPool(bytesMax / Math.max(PARTS_MIN, entries));
-            case LEVEL_5 -> Objects.requireNonNull(olderShares).nextToDrop(own, bytesMax, bytes - bytesMax);
-            case LEVEL_12 -> shares.nextToDrop(own, bytesMax, bytes - bytesMax);
+            case LEVEL_3 -> nextToEvictFromPool(bytesMax / Math.max(PARTS_MIN, entries));
+            case LEVEL_5 -> Objects.requireNonNull(olderShares).nextToEvict(rules, own, bytesMax, bytes - bytesMax);
+            case LEVEL_12, LEVEL_13 -> shares.nextToEvict(rules, own, bytesMax, bytes - bytesMax);
         };
     }
 
-    /** Entries with more than an equal part give way first, down to their newest version; then the oldest of all. */
-    private long nextToDropFromPool(long part) {
+    /** Entries with more than an equal part lose versions first, down to their newest version; then the oldest of all. */
+    private long nextToEvictFromPool(long part) {
         return !bySize.isEmpty() && -bySize.first().value() > part
                 ? bySize.first().versionId()
                 : byId.firstKey();

@@ -21,7 +21,7 @@ record EntryVersions(
     /** So many versions of an entry stay at any age. */
     private static final int AGELESS = 3;
 
-    /** Entries of different kinds have different {@linkplain HistoryShares shares}. Beyond their allowances, kinds pay in this order. */
+    /** Entries of different kinds have different {@linkplain HistoryShares shares}. Beyond their allowances, kinds are evicted in this order. */
     enum Kind {
         /** Dubbo's definitions, which each start of a process rewrites. */
         DEFINITION,
@@ -79,7 +79,7 @@ record EntryVersions(
     /** Follows from the name and the versions alone, so a member that has loaded a snapshot finds the same kind. */
     Kind kind(HistoryRules rules) {
         ConfigVersion newest = versions.lastEntry().getValue();
-        if (rules == HistoryRules.LEVEL_12) {
+        if (rules.isAtLeast(HistoryRules.LEVEL_12)) {
             if (generated != null) {
                 return generated;
             }

@@ -16,8 +16,15 @@ public enum HistoryRules {
     LEVEL_5,
 
     /**
-     * Dubbo's generated entries and deleted entries have shares of their own, and give way first beyond a part of the
+     * Dubbo's generated entries and deleted entries have shares of their own, and are evicted first beyond a part of the
      * history. The names that {@code Dubbo} takes for generated belong to these rules.
      */
-    LEVEL_12
+    LEVEL_12,
+
+    /** The oldest deletions are evicted before the latest, unless one namespace has deleted very much or very little. */
+    LEVEL_13;
+
+    boolean isAtLeast(HistoryRules other) {
+        return compareTo(other) >= 0;
+    }
 }
