@@ -10,20 +10,22 @@ import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three members with a full history go from 1.4.0 to this version, back, up again and through the finalization, which
+ * Three members with a full history go from a release to this version, back, up again and through the finalization, which
  * changes the rules of eviction. After each step, all take writes that evict, and must keep the same versions.
  */
 @Tag("storage")
@@ -31,24 +33,41 @@ import org.junit.jupiter.api.Test;
 class HistoryUpgradeIT {
 
     private static final String ENTRY = "/v3/admin/cs/config";
+    private static final String SIZE = "--registry.config.history.size=128KB";
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
-    private record Entry(String group, String dataId, int length) {}
+    private record Entry(String namespace, String group, String dataId, int length) {}
 
-    private static final Entry EDITED = new Entry("G", "edited", 5_000);
-    private static final Entry DELETED = new Entry("G", "deleted", 5_000);
+    private static final Entry EDITED = new Entry("public", "G", "edited", 5_000);
+    private static final Entry DELETED = new Entry("public", "G", "deleted", 5_000);
 
     /** One version of each is more than the history holds. */
     private static final List<Entry> DEFINITIONS = IntStream.range(0, 24)
-            .mapToObj(
-                    i -> new Entry("dubbo", "com.example.Stock" + i + ":::provider:shop", i % 4 == 0 ? 20_000 : 2_500))
+            .mapToObj(i -> new Entry(
+                    "public", "dubbo", "com.example.Stock" + i + ":::provider:shop", i % 4 == 0 ? 20_000 : 2_500))
             .toList();
 
+    /** The writes of one step, and what must be left of them. */
+    private interface Workload {
+        void run(String step, List<TestServer> members, boolean finalized);
+    }
+
+    private final Set<Entry> written = new LinkedHashSet<>();
     private int writes;
+    private int previews;
 
     @Test
-    void membersKeepTheSameVersionsAtEveryStep() {
-        Path released = ReleasedServer.startScript(ReleasedVersion.V1_4_0);
+    void fromLevelElevenDubboStopsDisplacingPeopleAtTheFinalization() {
+        upgrade(ReleasedVersion.V1_4_0, this::redeployDubbo);
+    }
+
+    @Test
+    void fromLevelTwelveTheLatestDeletionsStayAfterTheFinalization() {
+        upgrade(ReleasedVersion.V1_5_0, this::deleteByMistake);
+    }
+
+    private void upgrade(ReleasedVersion release, Workload workload) {
+        Path released = ReleasedServer.startScript(release);
         List<TestServer> upgraded = new ArrayList<>();
         try (TestCluster cluster = TestCluster.forkOn(
                 new LoopbackNetwork(Ports::free),
@@ -57,16 +76,16 @@ class HistoryUpgradeIT {
                     upgraded.add(node);
                     return node.startedBy(released);
                 },
-                "--registry.config.history.size=128KB")) {
+                SIZE)) {
             List<TestServer> old = List.copyOf(cluster.nodes());
-            assertOlderRules("1.4.0", cluster);
+            workload.run(release.toString(), cluster.nodes(), false);
 
             for (List<TestServer> successors : List.of(upgraded, old, upgraded)) {
                 for (int i = 0; i < 3; i++) {
                     cluster.node(i).stop();
                     cluster.replace(cluster.node(i), successors.get(i));
                     successors.get(i).restart();
-                    assertOlderRules((successors.equals(old) ? "downgrade " : "upgrade ") + i, cluster);
+                    workload.run((successors.equals(old) ? "downgrade " : "upgrade ") + i, cluster.nodes(), false);
                 }
             }
 
@@ -74,36 +93,85 @@ class HistoryUpgradeIT {
                     .http()
                     .post("/v3/admin/core/cluster/upgrade/finalize")
                     .ok();
-            assertNewRules("finalization", cluster);
+            workload.run("finalization", cluster.nodes(), true);
 
             cluster.node(1).stop();
             cluster.node(1).restart();
-            assertNewRules("restart", cluster);
+            workload.run("restart", cluster.nodes(), true);
+
+            assertARestoredServerEvictsAlike(cluster.node(0));
         }
     }
 
-    private void assertOlderRules(String step, TestCluster cluster) {
-        assertThat(versionsAfterWrites(step, cluster).get(DELETED)).as(step).isEmpty();
+    /** People change and delete an entry, and Dubbo is redeployed. */
+    private void redeployDubbo(String step, List<TestServer> members, boolean finalized) {
+        publish(members, EDITED);
+        publish(members, DELETED);
+        delete(members, DELETED);
+        DEFINITIONS.forEach(definition -> publish(members, definition));
+        DEFINITIONS.forEach(definition -> publish(members, definition));
+
+        Map<Entry, List<String>> versions = agreedVersions(step, members);
+        if (finalized) {
+            assertThat(versions.get(EDITED)).as(step).isNotEmpty();
+            assertThat(versions.get(DELETED)).as(step).isNotEmpty();
+        } else {
+            assertThat(versions.get(DELETED)).as(step).isEmpty();
+        }
     }
 
-    private void assertNewRules(String step, TestCluster cluster) {
-        Map<Entry, List<String>> versions = versionsAfterWrites(step, cluster);
-        assertThat(versions.get(EDITED)).as(step).isNotEmpty();
-        assertThat(versions.get(DELETED)).as(step).isNotEmpty();
+    /** Previews fill the history. Three entries of production are deleted, and more previews come and go. */
+    private void deleteByMistake(String step, List<TestServer> members, boolean finalized) {
+        comeAndGo(members, nextPreviews(Math.max(0, 70 - previews)));
+        List<Entry> mistakes = IntStream.range(0, 3)
+                .mapToObj(i -> new Entry("prod", "G", "orders-" + writes + "-" + i, 1_500))
+                .toList();
+        comeAndGo(members, mistakes);
+        comeAndGo(members, nextPreviews(6));
+
+        Map<Entry, List<String>> versions = agreedVersions(step, members);
+        assertThat(mistakes.stream().noneMatch(entry -> versions.get(entry).isEmpty()))
+                .as("all three can be restored after %s", step)
+                .isEqualTo(finalized);
     }
 
-    /** People change and delete an entry, and Dubbo is redeployed. Returns the versions on which all members agree. */
-    private Map<Entry, List<String>> versionsAfterWrites(String step, TestCluster cluster) {
-        publish(cluster, EDITED);
-        publish(cluster, DELETED);
-        write(cluster, http -> http.delete(ENTRY, "groupName", DELETED.group(), "dataId", DELETED.dataId()));
-        DEFINITIONS.forEach(definition -> publish(cluster, definition));
-        DEFINITIONS.forEach(definition -> publish(cluster, definition));
+    private void assertARestoredServerEvictsAlike(TestServer member) {
+        byte[] backup =
+                member.http().get("/v3/admin/core/ops/backup").expect(200).bytes();
+        try (TestServer restored = TestServer.fork(SIZE)) {
+            restored.http()
+                    .body(HttpRequest.BodyPublishers.ofByteArray(backup))
+                    .post("/v3/admin/core/ops/restore")
+                    .ok();
+            List<Entry> later = nextPreviews(40);
 
+            comeAndGo(List.of(member), later);
+            comeAndGo(List.of(restored), later);
+
+            agreedVersions("restore", List.of(member, restored));
+        }
+    }
+
+    private List<Entry> nextPreviews(int count) {
+        previews += count;
+        return IntStream.range(previews - count, previews)
+                .mapToObj(i -> new Entry("preview-" + i, "G", "app", 200))
+                .toList();
+    }
+
+    private void comeAndGo(List<TestServer> members, List<Entry> entries) {
+        for (Entry entry : entries) {
+            publish(members, entry);
+            delete(members, entry);
+        }
+    }
+
+    /** Returns the ids of each entry's versions, which must be the same on all these servers. */
+    private Map<Entry, List<String>> agreedVersions(String step, List<TestServer> servers) {
         List<Map<Entry, List<String>>> all =
-                cluster.nodes().stream().map(HistoryUpgradeIT::versions).toList();
+                servers.stream().map(this::versions).toList();
         assertThat(all).as(step).containsOnly(all.get(0));
-        assertThat(DEFINITIONS.stream().map(definition -> all.get(0).get(definition)))
+        assertThat(all.get(0).values())
                 .as("the history is full after %s", step)
                 .anyMatch(List::isEmpty)
                 .anyMatch(ids -> !ids.isEmpty());
@@ -111,34 +179,43 @@ class HistoryUpgradeIT {
         return all.get(0);
     }
 
-    private static Map<Entry, List<String>> versions(TestServer member) {
+    private Map<Entry, List<String>> versions(TestServer member) {
         // The read lets the member catch up.
         member.http()
-                .get(ENTRY, "groupName", EDITED.group(), "dataId", EDITED.dataId(), "consistent", true)
-                .ok();
+                .get(ENTRY, "groupName", "G", "dataId", "absent", "consistent", true)
+                .expect(404);
         Map<Entry, List<String>> ids = new LinkedHashMap<>();
-        Stream.concat(Stream.of(EDITED, DELETED), DEFINITIONS.stream())
-                .forEach(entry -> ids.put(
-                        entry,
-                        member.http()
-                                .get("/v3/admin/cs/history/list", "groupName", entry.group(), "dataId", entry.dataId())
-                                .data()
-                                .required("pageItems")
-                                .valueStream()
-                                .map(version -> version.required("id").asString())
-                                .toList()));
+        for (Entry entry : written) {
+            ids.put(
+                    entry,
+                    member.http()
+                            .get("/v3/admin/cs/history/list", name(entry))
+                            .data()
+                            .required("pageItems")
+                            .valueStream()
+                            .map(version -> version.required("id").asString())
+                            .toList());
+        }
         return ids;
     }
 
-    private void publish(TestCluster cluster, Entry entry) {
-        String text = writes + "x".repeat(entry.length());
-        Object[] form = {"groupName", entry.group(), "dataId", entry.dataId(), "content", text};
-        write(cluster, http -> http.form(form).post(ENTRY));
+    private void publish(List<TestServer> members, Entry entry) {
+        written.add(entry);
+        String text = (writes + "x".repeat(entry.length())).substring(0, entry.length());
+        write(members, http -> http.form("content", text).post(ENTRY, name(entry)));
+    }
+
+    private void delete(List<TestServer> members, Entry entry) {
+        write(members, http -> http.delete(ENTRY, name(entry)));
+    }
+
+    private static Object[] name(Entry entry) {
+        return new Object[] {"namespaceId", entry.namespace(), "groupName", entry.group(), "dataId", entry.dataId()};
     }
 
     /** The members take turns, so that commands of both versions evict. */
-    private void write(TestCluster cluster, Function<Http, Http.Response> call) {
-        TestServer member = cluster.node(writes++ % 3);
+    private void write(List<TestServer> members, Function<Http, Http.Response> call) {
+        TestServer member = members.get(writes++ % members.size());
         Await.until(
                 "a write through " + member.address(),
                 SETTLED,
