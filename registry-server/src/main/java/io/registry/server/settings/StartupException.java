@@ -1,6 +1,9 @@
 package io.registry.server.settings;
 
 import io.registry.server.net.UnavailablePortException;
+import io.registry.server.storage.PrivateFiles;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import org.springframework.core.NestedExceptionUtils;
 
 /** A start failure that the operator can fix. The message is complete, and one line if possible. */
@@ -18,9 +21,12 @@ public final class StartupException extends RuntimeException {
         return new StartupException(UnavailablePortException.describe(setting, port, reason));
     }
 
-    /** Wraps a failure whose message is written for the operator. */
+    /** Wraps a failure whose message is written for the operator, or that of a file in the data directory. */
     public static StartupException because(Throwable failure) {
-        String message = failure.getMessage();
+        if (failure instanceof AccessDeniedException denied) {
+            return new StartupException(PrivateFiles.denial(denied));
+        }
+        String message = failure instanceof FileSystemException file ? PrivateFiles.reason(file) : failure.getMessage();
         return new StartupException(message == null ? failure.toString() : message);
     }
 }

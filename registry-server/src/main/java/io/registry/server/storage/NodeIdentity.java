@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,10 +77,11 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         try {
             return open(directory, moved, wallMillis);
         } catch (FileSystemException e) {
-            throw new IOException(
-                    "registry.data-dir: " + directory + " cannot be used: " + PrivateFiles.reason(e)
-                            + " (expected: a directory that the user of this process may write; set registry.data-dir)",
-                    e);
+            String why = e instanceof AccessDeniedException denied && !Files.notExists(directory)
+                    ? PrivateFiles.denial(denied)
+                    : PrivateFiles.reason(e)
+                            + " (expected: a directory that the user of this process may write; set registry.data-dir)";
+            throw new IOException("registry.data-dir: " + directory + " cannot be used: " + why, e);
         }
     }
 

@@ -92,6 +92,29 @@ public final class PrivateFiles {
         return failure.getFile() + ": " + why;
     }
 
+    /**
+     * Describes a denied file of an existing data directory, with its owner and the remedy. Another directory is none,
+     * because the server would start without its data.
+     */
+    public static String denial(AccessDeniedException failure) {
+        return reason(failure) + ownerOf(Path.of(failure.getFile()).toAbsolutePath())
+                + " (expected: a data directory in which the user of this process may read and write everything;"
+                + " if the server has run as another user, give the directory back with chown -R)";
+    }
+
+    /** A file that is missing or hidden is denied because of a directory above it. */
+    private static String ownerOf(Path file) {
+        for (Path each = file; each != null; each = each.getParent()) {
+            try {
+                return ", and " + (each.equals(file) ? "it" : each) + " belongs to "
+                        + Files.getOwner(each).getName();
+            } catch (IOException e) {
+                LOG.debug("the owner is unknown: file={}", each, e);
+            }
+        }
+        return "";
+    }
+
     private static FileAttribute<?>[] rights(Path file, String rights) {
         return hasPosixPermissions(file)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights))}

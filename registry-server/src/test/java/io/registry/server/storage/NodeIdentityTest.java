@@ -136,18 +136,22 @@ class NodeIdentityTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"data, data, data/lock", "data, data/new, data/new", "data/raft, data, data/raft"})
+    @CsvSource({
+        "data, data, data/lock, with chown -R)",
+        "data, data/new, data/new, set registry.data-dir)",
+        "data/raft, data, data/raft, with chown -R)"
+    })
     @Tag("slow")
-    void aReadOnlyDirectoryIsRefusedWithTheReason(String readOnly, String configured, String denied)
+    void aReadOnlyDirectoryIsRefusedWithTheReason(String readOnly, String configured, String denied, String advice)
             throws IOException {
         Path locked = Files.createDirectories(parent.resolve(readOnly));
         assumeTrue(locked.toFile().setReadOnly(), "needs read-only directories");
         Path directory = parent.resolve(configured);
 
         assertThat(Files.isWritable(locked) ? Refusal.withoutRootsOverride(directory) : Refusal.of(directory))
-                .endsWith("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
-                        + ": permission denied (expected: a directory that the user of this process may write;"
-                        + " set registry.data-dir)");
+                .contains("registry.data-dir: " + directory + " cannot be used: " + parent.resolve(denied)
+                        + ": permission denied")
+                .endsWith(advice);
     }
 
     /** Why a directory cannot be taken. */
