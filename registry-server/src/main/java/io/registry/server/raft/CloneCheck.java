@@ -1,6 +1,7 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.member.MemberAddress;
 import io.registry.server.net.MemberHosts;
 import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.raft.port.ForeignNodes;
@@ -8,6 +9,7 @@ import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.raft.port.RaftPortClients;
 import io.registry.server.raft.port.RaftPortMessages.Hello;
 import io.registry.server.raft.port.Refusal;
+import io.registry.server.storage.LogMark;
 import io.registry.server.storage.NodeIdentity;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -29,7 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends a node whose id another running process has, as after a virtual machine was cloned. Only an answer with this id
- * counts: whatever else is at an address, the member may have moved away from it.
+ * counts: whatever else is at an address, the member may have moved away from it. The finding is stored, since a
+ * supervisor starts the clone again and again, until the original happens not to answer. It also ends a new node that
+ * has only a running member's address, as after its settings were copied.
  *
  * <p>It greets as a node without a cluster and under a new id. Every release answers that, and learns no address from it.
  *
@@ -44,13 +48,21 @@ final class CloneCheck {
 
     private final RaftConfig config;
     private final GroupConfig group;
+    private final LogMark mark;
     private final MemberHosts hosts;
     private final ExecutorService threads;
     private final LongSupplier nanos;
 
-    CloneCheck(RaftConfig config, GroupConfig group, MemberHosts hosts, ExecutorService threads, LongSupplier nanos) {
+    CloneCheck(
+            RaftConfig config,
+            GroupConfig group,
+            LogMark mark,
+            MemberHosts hosts,
+            ExecutorService threads,
+            LongSupplier nanos) {
         this.config = config;
         this.group = group;
+        this.mark = mark;
         this.hosts = hosts;
         this.threads = threads;
         this.nanos = nanos;
@@ -82,6 +94,32 @@ final class CloneCheck {
                 .toList());
     }
 
+    /** Call before joining under a new id. A member that has this node's address can only be replaced once it is gone. */
+    void beforeJoin(KnownMembers committed) throws IOException {
+        List<String> asked = committed.members().stream()
+                .filter(this::hasOwnAddress)
+                .map(ClusterMember::raft)
+                .toList();
+        if (asked.isEmpty()) {
+            return;
+        }
+        for (Hello answer : greet(asked, committed)) {
+            ClusterMember other = answer.self();
+            // The address may lead to this node, or through an outdated name to a member that advertises another.
+            if (committed.has(other.id()) && hasOwnAddress(other)) {
+                throw new UnusableLogException("registry.cluster.advertise: "
+                        + config.self().http() + ", where another server runs as the member " + other.id()
+                        + " (expected: this server's own address; to replace that member, stop it first)");
+            }
+        }
+    }
+
+    private boolean hasOwnAddress(ClusterMember other) {
+        ClusterMember self = config.self();
+        return !other.id().equals(self.id())
+                && (MemberAddress.same(other.http(), self.http()) || MemberAddress.same(other.raft(), self.raft()));
+    }
+
     private List<String> ownAddresses(KnownMembers known) {
         return known.members().stream()
                 .filter(member -> member.id().equals(config.self().id()))
@@ -98,10 +136,15 @@ final class CloneCheck {
                                 + group.listen().getHostString() + ":"
                                 + group.listen().getPort()
                         : "at " + self.http();
+                try {
+                    mark.markAsClone(answer.self().http());
+                } catch (IOException e) {
+                    LOG.warn(
+                            "cannot mark the data directory as a clone; do not start it again: cause={}", e.toString());
+                }
                 throw new UnusableLogException("registry.data-dir: the member " + self.id() + " already runs at "
                         + answer.self().http() + ", and this server, " + here + ", has a clone of its data directory"
-                        + " (expected: one server for each member; to move the member, stop the other server first;"
-                        + " to add a member, give this server a new data directory)");
+                        + " (expected: " + NodeIdentity.CLONE_REMEDY + ")");
             }
         }
     }

@@ -8,6 +8,7 @@ import io.registry.server.net.UnavailablePortException;
 import io.registry.server.raft.disk.DiskSpaceCheck;
 import io.registry.server.raft.disk.UnusableLogException;
 import io.registry.server.raft.port.RaftPortServer;
+import io.registry.server.storage.LogMark;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -38,6 +39,7 @@ record GroupParts(
             RaftConfig config,
             GroupMembership membership,
             L log,
+            LogMark mark,
             DiskSpaceCheck admission,
             MemberHosts hosts,
             RegistryLoop loop,
@@ -49,7 +51,7 @@ record GroupParts(
             return null;
         }
         Group group = new Group(config, groupConfig, membership, hosts, nanos);
-        CloneCheck clones = new CloneCheck(config, groupConfig, hosts, threads, nanos);
+        CloneCheck clones = new CloneCheck(config, groupConfig, mark, hosts, threads, nanos);
         Forwarding forwarding = new Forwarding(group, log, loop, threads);
         CatchUp catchUp = new CatchUp(log, group, membership, loop, threads, nanos);
         GroupChanges changes =

@@ -57,7 +57,7 @@ final class Joining {
      * Runs one check.
      *
      * @param caughtUp whether this member has caught up once, after which finding a leader is not urgent
-     * @throws UnusableLogException if this node is the clone of a running member
+     * @throws UnusableLogException if this node is the clone of a running member, or advertises its address
      */
     State check(RaftMember member, boolean caughtUp) throws UnusableLogException {
         try {
@@ -94,6 +94,7 @@ final class Joining {
                 waitLogged = false;
                 return State.STRANDED;
             }
+            clones.beforeJoin(membership.known());
             join();
             return State.BEHIND;
         }

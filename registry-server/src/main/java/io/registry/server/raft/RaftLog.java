@@ -156,7 +156,7 @@ public final class RaftLog implements PersistentLog {
         this.leaderlessSinceNanos = createdNanos;
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
-        this.group = GroupParts.of(config, membership, new LocalLog(), admission, hosts, loop, nanos, peers);
+        this.group = GroupParts.of(config, membership, new LocalLog(), mark, admission, hosts, loop, nanos, peers);
         this.levels =
                 new ClusterLevel(group == null ? null : group.group(), membership, store, mark, this::submit, peers);
         this.scaleDown = group == null ? null : group.scaleDown();

@@ -17,4 +17,12 @@ public interface LogMark {
 
     /** Returns after the index is synced to disk. */
     void reach(long index) throws IOException;
+
+    /**
+     * Records that the log is a clone, and has been left behind by that of the running member. No later start is
+     * allowed with this id. Returns after that is synced to disk.
+     *
+     * @param original the address of that member
+     */
+    void markAsClone(String original) throws IOException;
 }

@@ -26,9 +26,15 @@ import java.util.UUID;
  * if the disk is put back then.
  *
  * <p>A copy of the directory would duplicate the id. Copies are detected by the inode of the lock file, on file systems
- * that have inodes.
+ * that have inodes. A clone of the disk keeps the inode, and is {@linkplain #markAsClone marked} once its original has
+ * answered. That mark is in the same file, so it ends with a new id, and with a new copy of the original.
  */
 public final class NodeIdentity implements LogMark, AutoCloseable {
+
+    /** What to do with a clone. No setting clears its mark, because a setting can be left in place. */
+    public static final String CLONE_REMEDY = "one server for each member; to add a member, give this server a new data"
+            + " directory; to move the member here, stop the other server for good, copy its data directory in place of"
+            + " this one, and start once with --registry.data-dir-moved=true";
 
     private static final String FILE = "node.properties";
     private static final String ID = "id";
@@ -36,6 +42,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     private static final String STARTS = "starts";
     private static final String PLACE = "place";
     private static final String LOG_INDEX = "log-index";
+    private static final String CLONE_OF = "clone-of";
     private static final String LOCK = "lock";
 
     /** A generation above this is a time. */
@@ -48,6 +55,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     private final FileChannel channel;
     private final FileLock lock;
     private volatile OptionalLong reached;
+    private volatile String cloneOf = "";
 
     private NodeIdentity(
             Path directory,
@@ -70,8 +78,8 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
      * Locks a data directory, creating it if needed.
      *
      * @param moved whether the operator confirms that the directory was moved and the original is no longer used
-     * @throws IOException if it is unwritable, in use or a copy, or its identity is unreadable; the message names the
-     *     remedy
+     * @throws IOException if it is unwritable, in use, a copy or a clone, or its identity is unreadable; the message
+     *     names the remedy
      */
     public static NodeIdentity take(Path directory, boolean moved, long wallMillis) throws IOException {
         try {
@@ -120,6 +128,11 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
             PrivateFiles.checkUsable(directory);
             Path file = directory.resolve(FILE);
             Properties properties = read(file);
+            if (properties.containsKey(CLONE_OF)) {
+                throw new IOException("registry.data-dir: " + directory + " is a clone of the data directory of "
+                        + properties.getProperty(CLONE_OF) + ", as an earlier start has found (expected: "
+                        + CLONE_REMEDY + ")");
+            }
             String id = properties.getProperty(ID, newId().value());
             long incarnation = Math.max(
                     number(file, properties, INCARNATION).orElse(0) + 1,
@@ -152,7 +165,8 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         String text = ID + "=" + node.value() + "\n" + INCARNATION + "=" + incarnation + "\n" + STARTS + "=" + starts
                 + "\n" + PLACE + "="
                 + place(directory.resolve(LOCK)) + "\n"
-                + (logIndex.isPresent() ? LOG_INDEX + "=" + logIndex.getAsLong() + "\n" : "");
+                + (logIndex.isPresent() ? LOG_INDEX + "=" + logIndex.getAsLong() + "\n" : "")
+                + (cloneOf.isEmpty() ? "" : CLONE_OF + "=" + cloneOf + "\n");
         AtomicFile.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -218,6 +232,12 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     public void reach(long index) throws IOException {
         write(id, OptionalLong.of(index));
         reached = OptionalLong.of(index);
+    }
+
+    @Override
+    public void markAsClone(String original) throws IOException {
+        cloneOf = original;
+        write(id, reached);
     }
 
     public NodeId id() {

@@ -90,6 +90,11 @@ final class LogFixture implements AutoCloseable {
         public void reach(long index) {
             reached = OptionalLong.of(index);
         }
+
+        @Override
+        public void markAsClone(String original) {
+            throw new AssertionError("taken for a clone of " + original);
+        }
     }
 
     static RaftConfig config(Path directory) {

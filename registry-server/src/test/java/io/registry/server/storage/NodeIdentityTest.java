@@ -135,6 +135,30 @@ class NodeIdentityTest {
         }
     }
 
+    @Test
+    void aCloneIsRefusedWhateverTheSettingsUntilItGetsAnIdOfItsOwn() throws IOException {
+        try (NodeIdentity clone = NodeIdentity.take(parent, false, 0)) {
+            clone.markAsClone("[::1]:8848");
+            clone.reach(7);
+        }
+        String marked = Files.readString(parent.resolve("node.properties"));
+
+        for (boolean moved : new boolean[] {false, true}) {
+            assertThatThrownBy(() -> NodeIdentity.take(parent, moved, 0))
+                    .hasMessageContaining(parent + " is a clone of the data directory of [::1]:8848");
+        }
+        assertThat(parent.resolve("node.properties")).hasContent(marked);
+
+        // As force-new-cluster does.
+        NodeId own = NodeIdentity.newId();
+        try (NodeIdentity survivor = NodeIdentity.inspect(parent)) {
+            survivor.replaceId(own);
+        }
+        try (NodeIdentity forced = NodeIdentity.take(parent, false, 0)) {
+            assertThat(forced.id()).isEqualTo(own);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "data, data, data/lock, with chown -R)",

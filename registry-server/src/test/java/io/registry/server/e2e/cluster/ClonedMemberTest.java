@@ -11,6 +11,7 @@ import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import io.registry.server.testkit.network.Place;
+import io.registry.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,6 +65,87 @@ class ClonedMemberTest {
             assertRefused(cloneOf(disk, cluster, original.port()), moved);
 
             assertMember(moved, cluster);
+        }
+    }
+
+    /** The clone has {@code registry.data-dir-moved} at each start, as if it had been left in the settings. */
+    @Test
+    void aRefusedCloneStaysRefusedUntilTheMemberIsReallyMoved() throws IOException {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            TestServer original = cluster.node(2);
+            TestServer clone = cloneOf(diskOf(original), cluster, Ports.free());
+            assertRefused(clone, original);
+
+            original.stop();
+            assertThatThrownBy(clone::restart).hasMessageContaining("server failed to start");
+            assertThat(lastRefusal(clone))
+                    .contains("is a clone of the data directory of " + original.address(), "copy its data directory");
+            original.restart();
+            assertMember(original, cluster);
+
+            original.stop();
+            FileSystemUtils.deleteRecursively(clone.dataDirectory());
+            FileSystemUtils.copyRecursively(original.dataDirectory(), clone.dataDirectory());
+            cluster.replace(original, clone);
+            clone.restart();
+            assertMember(clone, cluster);
+        }
+    }
+
+    @Test
+    void aNewServerThatAdvertisesARunningMemberEndsAndCanBeAddedWithItsOwnAddress() {
+        try (TestCluster cluster = TestCluster.start(2)) {
+            TestServer member = cluster.node(1);
+            int port = Ports.free();
+            String members = "--registry.cluster.members=" + cluster.addresses();
+            TestServer added = TestServer.prepared(
+                    false,
+                    Place.onLoopback(port),
+                    List.of(SECRET, members, "--registry.cluster.advertise=" + member.address()));
+            others.add(added);
+
+            assertThatThrownBy(added::restart).hasMessageContaining("server failed to start");
+
+            assertThat(lastRefusal(added))
+                    .contains("registry.cluster.advertise: " + member.address() + ", where another server runs");
+            assertMember(member, cluster);
+
+            TestServer corrected = added.with(SECRET, members + "," + added.address());
+            others.add(corrected);
+            corrected.launch();
+            Await.until(
+                    "it is added",
+                    WAIT,
+                    () -> member.http()
+                                    .post("/v3/admin/core/cluster/member", "address", corrected.address())
+                                    .statusCode()
+                            == 200);
+            corrected.awaitReady();
+            assertMember(corrected, cluster);
+        }
+    }
+
+    /** On another host with the same ports, it also has the member's Raft address, like a server that replaces it. */
+    @Test
+    @Tag("long")
+    void aNewServerOnAnotherHostReplacesNoRunningMember() {
+        String host = "127.0.0.2";
+        Loopback.assume(host);
+        try (TestCluster cluster = TestCluster.start(2)) {
+            TestServer member = cluster.node(1);
+            TestServer added = TestServer.prepared(
+                    false,
+                    new Place(host, member.port(), List.of(), List.of("--server.address=" + host)),
+                    List.of(
+                            SECRET,
+                            "--registry.cluster.members=" + cluster.addresses(),
+                            "--registry.cluster.advertise=" + member.address()));
+            others.add(added);
+
+            assertThatThrownBy(added::restart).hasMessageContaining("server failed to start");
+
+            assertThat(lastRefusal(added)).contains("registry.cluster.advertise: " + member.address());
+            assertMember(member, cluster);
         }
     }
 
@@ -186,6 +268,10 @@ class ClonedMemberTest {
                 .asString()
                 .contains("already runs at " + original.address(), "clone")
                 .containsAnyOf("at " + clone.address(), "Raft port at 127.0.0.1:" + (clone.port() + RAFT));
+    }
+
+    private static String lastRefusal(TestServer server) {
+        return server.log().lines().filter(line -> line.contains("not started")).reduce("", (earlier, later) -> later);
     }
 
     private static void assertMember(TestServer node, TestCluster cluster) {
