@@ -6,19 +6,16 @@ import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.storage.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records changes and calls on this node, with their origin. Publishers add events to a bounded queue; a dedicated
- * thread encodes and writes them in batches. If the queue is full or the disk fails, events are counted and dropped
- * without affecting the node.
+ * Records changes and calls on this node, with their origin. The files and standard output each have an
+ * {@link AuditWriter}, so neither waits for the other. If a queue is full or the disk fails, events are counted and
+ * dropped without affecting the node.
  *
  * <p>A killed process loses the last 100 ms of events. A power failure may lose more, because writes are not synced.
  *
@@ -39,20 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog implements Consumer<RegistryEvent> {
 
-    /** Events are batched, so that a registration does not wake a thread. */
-    private static final long BATCH_MILLIS = 100;
-
-    /** Fits the removal of 100,000 instances in one event loop task. A full queue takes 16 MB. */
-    private static final int QUEUE_MAX = 1 << 17;
-
-    /** Limits the characters that queued events retain: another 32 MB. */
-    private static final long QUEUE_TEXT_MAX = 1 << 24;
-
-    /** A flood of rejections must leave most of the queue to other events. */
-    private static final int REFUSALS_MAX = QUEUE_MAX / 16;
-
-    private static final int BATCH = 1_024;
-
     /** Each search keeps a thread and half a core busy; operators do not need more. */
     private static final int SEARCHES_MAX = 2;
 
@@ -60,44 +43,35 @@ public final class AuditLog implements Consumer<RegistryEvent> {
 
     private final AuditConfig config;
     private final LongSupplier wallMillis;
-    private final ScheduledExecutorService thread;
-    private final AuditQueue queued = new AuditQueue(QUEUE_MAX, QUEUE_TEXT_MAX);
-    private final AtomicInteger waitingRefusals = new AtomicInteger();
-    private final AtomicBoolean armed = new AtomicBoolean();
-    private final AtomicBoolean hurried = new AtomicBoolean();
-
-    /** Shared by all callers of {@link #written}, so that tasks do not pile up while the disk hangs. */
-    private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> pendingFlush = new AtomicReference<>();
-
     private final Semaphore searches = new Semaphore(SEARCHES_MAX);
     private final LongAdder recorded = new LongAdder();
     private final LongAdder overflowed = new LongAdder();
     private final LongAdder unwritten = new LongAdder();
+    private final LongAdder unprinted = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final LongAdder uncounted = new LongAdder();
+    private final AuditWriter ofFiles;
 
-    // Confined to the writer thread.
-    private final RejectionCounter refusals = new RejectionCounter();
-    private long reportedDrops;
-    private boolean failing;
-    private boolean minuteArmed;
-
+    private volatile List<AuditWriter> writers;
     private volatile @Nullable AuditFile file;
-    private volatile Consumer<List<AuditEntry>> printer = entries -> {};
-    private volatile String startId = "";
     private volatile boolean running;
 
     /** {@code thread} must be a single thread that may block. */
     public AuditLog(AuditConfig config, LongSupplier wallMillis, ScheduledExecutorService thread) {
         this.config = config;
         this.wallMillis = wallMillis;
-        this.thread = thread;
+        this.ofFiles = new AuditWriter(new ToFiles(), overflowed, failed, wallMillis, thread);
+        this.writers = config.enabled() ? List.of(ofFiles) : List.of();
     }
 
-    /** Sets what prints each batch, on the writer thread, if the settings ask for that. Call before {@link #start}. */
-    public void printWith(Consumer<List<AuditEntry>> output) {
+    /**
+     * Sets what prints each batch, if the settings ask for that. Call before {@link #start}.
+     *
+     * @param thread a single thread of its own, which {@code output} may block for as long as its reader pauses
+     */
+    public void printWith(Consumer<List<AuditEntry>> output, ScheduledExecutorService thread) {
         if (config.printed()) {
-            printer = output;
+            AuditWriter printer = new AuditWriter(output::accept, unprinted, failed, wallMillis, thread);
+            writers = config.enabled() ? List.of(ofFiles, printer) : List.of(printer);
         }
     }
 
@@ -107,13 +81,9 @@ public final class AuditLog implements Consumer<RegistryEvent> {
      * @param startId identifies this run in its start and stop entries
      */
     public void start(String startId) {
-        if (!config.enabled() && !config.printed()) {
-            return;
-        }
-        running = true;
-        this.startId = startId;
-        AuditEntry started = AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STARTED, startId, 0);
-        thread.execute(() -> write(List.of(started)));
+        running = !writers.isEmpty();
+        long now = wallMillis.getAsLong();
+        writers.forEach(writer -> writer.start(now, startId));
     }
 
     /** Records an event, if it is of a kind that is recorded. Never blocks, never fails. */
@@ -122,46 +92,15 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         if (!running || !AuditEntries.concerns(event)) {
             return;
         }
-        boolean refusal = event instanceof RegistryEvent.Refused;
-        if (refusal && waitingRefusals.incrementAndGet() > REFUSALS_MAX) {
-            waitingRefusals.decrementAndGet();
-            uncounted.increment();
-        } else {
-            AuditQueue.Room room = queued.offer(wallMillis.getAsLong(), event);
-            if (room == AuditQueue.Room.NONE) {
-                if (refusal) {
-                    waitingRefusals.decrementAndGet();
-                }
-                overflowed.add(AuditEntries.count(event));
-            }
-            if (room != AuditQueue.Room.PLENTY && !hurried.get() && hurried.compareAndSet(false, true)) {
-                later(0, this::drain);
-            }
-        }
-        if (!armed.get() && armed.compareAndSet(false, true)) {
-            later(BATCH_MILLIS, this::drain);
+        long now = wallMillis.getAsLong();
+        for (AuditWriter writer : writers) {
+            writer.offer(now, event);
         }
     }
 
-    /** Completes when all earlier events have been written or dropped. */
+    /** Completes when all earlier events have been written to the files or dropped. It waits for no printing. */
     public CompletableFuture<@Nullable Void> written() {
-        CompletableFuture<@Nullable Void> mine = new CompletableFuture<>();
-        CompletableFuture<@Nullable Void> present = pendingFlush.compareAndExchange(null, mine);
-        if (present != null) {
-            return present.copy();
-        }
-        try {
-            thread.execute(() -> {
-                // Later callers need a new flush, because this one may miss their events.
-                pendingFlush.set(null);
-                drain();
-                mine.complete(null);
-            });
-        } catch (RejectedExecutionException e) {
-            pendingFlush.set(null);
-            mine.complete(null);
-        }
-        return mine.copy();
+        return ofFiles.written();
     }
 
     /**
@@ -219,14 +158,18 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         }
     }
 
-    /** Stops recording and waits up to two seconds for queued events to be written. */
+    /** Stops recording and waits up to two seconds for each destination, for queued events to be written. */
     public void close() {
         if (!running) {
             return;
         }
         running = false;
         try {
-            thread.submit(this::end).get(2, TimeUnit.SECONDS);
+            List<Future<?>> stops =
+                    writers.stream().<Future<?>>map(AuditWriter::stop).toList();
+            for (Future<?> stop : stops) {
+                stop.get(2, TimeUnit.SECONDS);
+            }
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             LOG.warn("audit log: the last entries may be missing: cause={}", e.toString());
         } catch (InterruptedException e) {
@@ -239,19 +182,19 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         return recorded.sum();
     }
 
-    /** Returns the counters of dropped events by cause: full queue, disk failure or internal error. */
+    /** Returns the counters of dropped events by cause: full queue, disk failure, unread output or internal error. */
     public Map<String, LongAdder> dropped() {
-        return Map.of("queue", overflowed, "disk", unwritten, "error", failed);
+        return Map.of("queue", overflowed, "disk", unwritten, "output", unprinted, "error", failed);
     }
 
     /** Returns the total of {@link #dropped}. */
     public long droppedCount() {
-        return overflowed.sum() + unwritten.sum() + failed.sum();
+        return overflowed.sum() + unwritten.sum() + unprinted.sum() + failed.sum();
     }
 
     /** Returns how many events wait to be written. */
     public int queued() {
-        return queued.size();
+        return writers.stream().mapToInt(AuditWriter::queued).max().orElse(0);
     }
 
     /** Returns the size on disk. */
@@ -260,124 +203,63 @@ public final class AuditLog implements Consumer<RegistryEvent> {
         return present == null ? 0 : present.bytes();
     }
 
-    private void later(long millis, Runnable task) {
-        try {
-            var unused = thread.schedule(task, millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            // The node has stopped, so the task is no longer needed.
-            LOG.debug("audit log: task rejected after shutdown");
-        }
-    }
+    /** Confined to the thread of its writer. */
+    private final class ToFiles implements AuditWriter.Sink {
 
-    private void drain() {
-        armed.set(false);
-        hurried.set(false);
-        try {
-            // Take only the events queued now, so that the loop ends. Later events schedule another drain.
-            for (int left = queued.size(); left > 0; left -= BATCH) {
-                List<AuditEntry> entries = new ArrayList<>();
-                queued.take(Math.min(left, BATCH)).forEach(queued -> addOrCount(queued, entries));
-                write(entries);
-            }
-            refusals.take(wallMillis.getAsLong(), uncounted.sumThenReset());
-            write(refusals.end(wallMillis.getAsLong(), false));
-            recordDrops();
-        } catch (RuntimeException e) {
-            LOG.error("audit log: failed to write queued events or counters", e);
-        }
-        if (refusals.isOpen() && !minuteArmed) {
-            minuteArmed = true;
-            later(RejectionCounter.MINUTE_MILLIS, () -> {
-                minuteArmed = false;
-                drain();
-            });
-        }
-    }
+        private boolean failing;
+        private long lost;
 
-    /** Counts an event that cannot be converted as dropped, without affecting the rest of the batch. */
-    private void addOrCount(AuditQueue.TimedEvent queued, List<AuditEntry> entries) {
-        if (queued.event() instanceof RegistryEvent.Refused) {
-            waitingRefusals.decrementAndGet();
-        }
-        try {
-            add(queued, entries);
-        } catch (RuntimeException e) {
-            failed.add(AuditEntries.count(queued.event()));
-            LOG.error("audit log: an event cannot be recorded", e);
-        }
-    }
-
-    private void add(AuditQueue.TimedEvent queued, List<AuditEntry> entries) {
-        List<AuditEntry> these = AuditEntries.of(queued.atMillis(), queued.event());
-        if (!(queued.event() instanceof RegistryEvent.Refused refused)) {
-            entries.addAll(these);
-            return;
-        }
-        AuditEntry first = refusals.take(refused, these.get(0));
-        if (first != null) {
-            entries.add(first);
-        }
-    }
-
-    /** Writes a marker for dropped events, so that readers can see the gap. */
-    private void recordDrops() {
-        long missing = droppedCount();
-        if (missing > reportedDrops && !failing) {
-            long before = reportedDrops;
-            reportedDrops = missing;
-            write(List.of(AuditEntries.ofNode(
-                    wallMillis.getAsLong(), AuditEntry.Kind.DROPPED, "not recorded", missing - before)));
-        }
-    }
-
-    private void end() {
-        drain();
-        write(refusals.end(wallMillis.getAsLong(), true));
-        write(List.of(AuditEntries.ofNode(wallMillis.getAsLong(), AuditEntry.Kind.STOPPED, startId, 0)));
-        AuditFile present = file;
-        if (present != null) {
+        @Override
+        public void write(List<AuditEntry> entries) {
+            int written = 0;
+            LongAdder missing = unwritten;
             try {
-                present.close();
+                AuditFile present = file;
+                if (present == null) {
+                    present = AuditFile.open(config.directory(), config.bytes());
+                    file = present;
+                }
+                checkReserve();
+                written = present.append(entries);
+                if (failing) {
+                    failing = false;
+                    LOG.info("audit log: recording resumed");
+                }
             } catch (IOException e) {
-                LOG.warn("audit log: failed to close: cause={}", e.toString());
+                if (!failing) {
+                    failing = true;
+                    LOG.warn("audit log: write failed, dropping events until it recovers: cause={}", e.toString());
+                }
+            } catch (RuntimeException e) {
+                missing = failed;
+                LOG.error("audit log: some entries cannot be written", e);
             }
+            recorded.add(written);
+            missing.add(entries.size() - written);
+            lost += entries.size() - written;
         }
-    }
 
-    private void write(List<AuditEntry> entries) {
-        if (entries.isEmpty()) {
-            return;
+        @Override
+        public long lost() {
+            return lost;
         }
-        // First, so that a full disk loses no line.
-        printer.accept(entries);
-        if (!config.enabled()) {
-            return;
+
+        @Override
+        public boolean isFailing() {
+            return failing;
         }
-        int written = 0;
-        LongAdder missing = unwritten;
-        try {
+
+        @Override
+        public void close() {
             AuditFile present = file;
-            if (present == null) {
-                present = AuditFile.open(config.directory(), config.bytes());
-                file = present;
+            if (present != null) {
+                try {
+                    present.close();
+                } catch (IOException e) {
+                    LOG.warn("audit log: failed to close: cause={}", e.toString());
+                }
             }
-            checkReserve();
-            written = present.append(entries);
-            if (failing) {
-                failing = false;
-                LOG.info("audit log: recording resumed");
-            }
-        } catch (IOException e) {
-            if (!failing) {
-                failing = true;
-                LOG.warn("audit log: write failed, dropping events until it recovers: cause={}", e.toString());
-            }
-        } catch (RuntimeException e) {
-            missing = failed;
-            LOG.error("audit log: some entries cannot be written", e);
         }
-        recorded.add(written);
-        missing.add(entries.size() - written);
     }
 
     private void checkReserve() throws IOException {

@@ -36,7 +36,8 @@ record NodeDiagnostics(
                 base.properties().audit(),
                 base.clock()::wallMillis,
                 base.threads().audit());
-        audit.printWith(new AuditLines(address, output::printPaced));
+        audit.printWith(
+                new AuditLines(address, output::printKept), base.threads().scheduler("registry-audit-print", 1));
         DeniedCalls denied = new DeniedCalls(
                 local.clock(), name -> local.store().state().accounts().user(name) != null);
         HealthWatch unhealthy = new HealthWatch(local.services(), local.clock());

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The lines that wait for one output, and the thread that writes them. Adding never waits. If the reader falls too far
- * behind, the oldest lines are dropped, because the latest ones tell why a process has ended.
+ * behind, the oldest lines are dropped, because the latest ones tell why a process has ended. Only
+ * {@link #addKept} waits instead.
  *
  * <p><b>Threading</b>: thread-safe. The lock is never held during a write.
  */
@@ -33,7 +34,7 @@ final class OutputQueue {
         void run() throws IOException;
     }
 
-    private record Waiting(Write write, int bytes, int lines) {}
+    private record Waiting(Write write, int bytes, int lines, boolean kept) {}
 
     private final LongSupplier nanos;
     private final LongConsumer reportGap;
@@ -44,8 +45,13 @@ final class OutputQueue {
     private final Condition changed = lock.newCondition();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
+    /** The kept lines whose turn to be dropped has come. They are older than all that are {@link #waiting}. */
+    private final Deque<Waiting> spared = new ArrayDeque<>();
+
     /** Includes the write that is under way. */
     private long bytes;
+
+    private long keptBytes;
 
     private long progressNanos;
     private long dropped;
@@ -64,17 +70,44 @@ final class OutputQueue {
     }
 
     void add(Write write, int textBytes, int lines) {
+        add(new Waiting(write, textBytes + OVERHEAD_BYTES, lines, false));
+    }
+
+    /**
+     * Adds a line that is not dropped for others. Waits without a limit while such lines take half of the room. A thread
+     * that is interrupted, as at the stop, adds an ordinary line.
+     */
+    void addKept(Write write, int textBytes) {
+        lock.lock();
+        try {
+            while (keptBytes > BYTES_MAX / 2) {
+                changed.await();
+            }
+            add(new Waiting(write, textBytes + OVERHEAD_BYTES, 1, true));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            add(write, textBytes, 1);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void add(Waiting added) {
         lock.lock();
         try {
             if (bytes == 0) {
                 progressNanos = nanos.getAsLong();
             }
-            Waiting added = new Waiting(write, textBytes + OVERHEAD_BYTES, lines);
             bytes += added.bytes();
+            keptBytes += added.kept() ? added.bytes() : 0;
             while (bytes > BYTES_MAX && !waiting.isEmpty()) {
                 Waiting oldest = waiting.remove();
-                bytes -= oldest.bytes();
-                dropped += oldest.lines();
+                if (oldest.kept()) {
+                    spared.add(oldest);
+                } else {
+                    bytes -= oldest.bytes();
+                    dropped += oldest.lines();
+                }
             }
             waiting.add(added);
             changed.signalAll();
@@ -132,7 +165,7 @@ final class OutputQueue {
             while (waiting.isEmpty()) {
                 changed.await();
             }
-            return waiting.remove();
+            return (spared.isEmpty() ? waiting : spared).remove();
         } finally {
             lock.unlock();
         }
@@ -169,6 +202,7 @@ final class OutputQueue {
         lock.lock();
         try {
             bytes -= written.bytes();
+            keptBytes -= written.kept() ? written.bytes() : 0;
             dropped += failedLines;
             progressNanos = nanos.getAsLong();
             changed.signalAll();

@@ -39,14 +39,14 @@ final class ProcessOutput implements ApplicationListener<ApplicationEnvironmentP
 
     private final SystemClock clock = new SystemClock();
     private final List<OutputQueue> queues = new CopyOnWriteArrayList<>();
-    private volatile @Nullable OutputQueue stdout;
+    private volatile @Nullable QueuedStream stdout;
 
     /** Call before the application runs, and {@link #flush} if it fails. */
     void install(SpringApplication application) {
-        OutputQueue out = queue("stdout");
+        QueuedStream out = new QueuedStream(queue("stdout"), new FileOutputStream(FileDescriptor.out));
         stdout = out;
-        System.setOut(printing(out, FileDescriptor.out, "stdout"));
-        System.setErr(printing(queue("stderr"), FileDescriptor.err, "stderr"));
+        System.setOut(printing(out, "stdout"));
+        System.setErr(printing(new QueuedStream(queue("stderr"), new FileOutputStream(FileDescriptor.err)), "stderr"));
         application.addListeners(this);
     }
 
@@ -58,16 +58,14 @@ final class ProcessOutput implements ApplicationListener<ApplicationEnvironmentP
         }
     }
 
-    /**
-     * Prints a line for a thread that may wait, and that has a queue of its own for bursts. It keeps to the pace of a
-     * reader that is not blocked, and leaves half of the room to the log.
-     */
-    void printPaced(byte[] line) {
-        OutputQueue out = stdout;
-        if (out != null) {
-            out.awaitAtMost(OutputQueue.BYTES_MAX / 2, clock.nanos() + WAIT_NANOS);
+    /** Prints a line that no other pushes out. Blocks for as long as the reader does, so no call may wait for the caller. */
+    void printKept(byte[] line) {
+        QueuedStream out = stdout;
+        if (out == null) {
+            System.out.writeBytes(line);
+        } else {
+            out.queue.addKept(() -> out.target.write(line), line.length);
         }
-        System.out.writeBytes(line);
     }
 
     long droppedLines() {
@@ -111,13 +109,13 @@ final class ProcessOutput implements ApplicationListener<ApplicationEnvironmentP
         return queue;
     }
 
-    private static PrintStream printing(OutputQueue queue, FileDescriptor descriptor, String name) {
+    private static PrintStream printing(QueuedStream stream, String name) {
         // The JVM's own choice for this stream. Java 17 has only the second property, and only on a terminal.
         String encoding = System.getProperty(name + ".encoding", System.getProperty("sun." + name + ".encoding"));
         Charset charset = encoding != null && Charset.isSupported(encoding)
                 ? Charset.forName(encoding)
                 : Charset.defaultCharset();
-        return new PrintStream(new QueuedStream(queue, new FileOutputStream(descriptor)), false, charset);
+        return new PrintStream(stream, false, charset);
     }
 
     /** Keeps each write whole. Logback writes each event at once. */

@@ -17,11 +17,14 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayReleases;
+import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -398,6 +401,46 @@ class AuditLogTest {
         assertThat(causes(recorder, all())).containsExactly("kept");
         assertThat(recorder.droppedCount()).isZero();
         recorder.close();
+    }
+
+    @Test
+    void aReaderThatPausesDelaysNoFileAndMissesOnlyWhatExceedsTheQueue() {
+        int queue = 131_072;
+        ScheduledThreadPoolExecutor printing = new ScheduledThreadPoolExecutor(1);
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        List<AuditEntry> printed = Collections.synchronizedList(new ArrayList<>());
+        AuditLog recorder = new AuditLog(
+                new AuditConfig(true, directory.resolve("flight"), 1 << 20, 0, true), wallMillis::get, thread);
+        recorder.printWith(
+                entries -> {
+                    resume.join();
+                    printed.addAll(entries);
+                },
+                printing);
+        try {
+            recorder.start("test");
+            RegistryEvent event = came(ORDERS, instance("10.0.0.1"), "kept", OPS);
+            for (int i = 0; i < queue; i++) {
+                recorder.accept(event);
+            }
+            recorder.written().join();
+            recorder.accept(came(ORDERS, instance("10.0.0.1"), "only in the files", OPS));
+
+            assertThat(causes(recorder, all())).first().isEqualTo("only in the files");
+            assertThat(recorder.dropped().get("output")).hasValue(1);
+            assertThat(recorder.droppedCount()).isEqualTo(1);
+
+            resume.complete(true);
+            Await.until("the gap is printed", Duration.ofSeconds(30), () -> printed.size() == 1 + queue + 1);
+            assertThat(printed.subList(1, 1 + queue))
+                    .allMatch(entry -> entry.cause().equals("kept"));
+            assertThat(printed.get(1 + queue).kind()).isEqualTo(AuditEntry.Kind.DROPPED);
+            assertThat(causes(recorder, all())).as("the files have no gap").doesNotContain("not recorded");
+            recorder.close();
+        } finally {
+            resume.complete(true);
+            printing.shutdownNow();
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,23 @@ class OutputQueueTest {
         assertThat(reported).succeedsWithin(SOON);
         assertThat(written).containsExactly(91, 92, 93, 94, 95, 96, 97, 98, 99);
         assertThat(gaps).containsExactly(2L * 91);
+    }
+
+    @Test
+    void keptLinesWaitForABlockedReaderAndNoOtherLinePushesThemOut() {
+        CompletableFuture<Boolean> resume = new CompletableFuture<>();
+        queue.addKept(resume::join, 1);
+        Thread printer = new Thread(() ->
+                IntStream.range(0, 100).forEach(i -> queue.addKept(() -> written.add(i), OutputQueue.BYTES_MAX / 10)));
+        printer.start();
+        Await.until("the printer waits", SOON, () -> printer.getState() == Thread.State.WAITING);
+
+        IntStream.range(0, 20).forEach(i -> queue.add(() -> {}, OutputQueue.BYTES_MAX / 10, 1));
+        assertThat(queue.dropped()).isPositive();
+        resume.complete(true);
+
+        Await.until("all are written", SOON, () -> written.contains(99));
+        assertThat(written).isEqualTo(IntStream.range(0, 100).boxed().toList());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.registry.server.testkit.Metrics;
 import io.registry.server.testkit.NamingClient;
 import io.registry.server.testkit.Program;
 import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ class UnreadOutputIT {
     private static final int BATCH = 1_000;
 
     private static final Pattern NOTICE =
-            Pattern.compile("WARN .* log lines were dropped.*: output=stdout lines=(\\d+)");
+            Pattern.compile("WARN .*log lines were dropped.*: output=stdout lines=(\\d+)");
 
     private static final String THROUGH_A_PIPE = """
             cd "$0" && mkfifo pipe || exit
@@ -53,13 +55,17 @@ class UnreadOutputIT {
     }
 
     @Test
-    void aReaderThatHangsStopsNothingAndLearnsHowManyLinesItMissed() throws IOException {
-        try (TestServer server = piped(AUDIT);
+    void aReaderThatHangsStopsNothingAndMissesOnlyLinesOfTheLogWhichAreCounted() throws IOException {
+        // Long lines fill the log's queue sooner.
+        try (TestServer server = piped(AUDIT, "--logging.pattern.console=%p %-8000m%n");
                 NamingClient client = NamingClient.on(server.port())) {
             signalReader("STOP");
 
             flood(client, "unread", 20);
-            Await.until("lines are dropped", SOON, () -> Metrics.of(server).value(DROPPED) > 0);
+            Await.until("lines are dropped", SOON, () -> {
+                flood(client, Unique.name("filling"), 1);
+                return Metrics.of(server).value(DROPPED) > 0;
+            });
 
             assertServes(server);
             Await.until(
@@ -77,6 +83,12 @@ class UnreadOutputIT {
                             .ok()
                             .contains("127.0.0.5"));
 
+            // The line of an instance is left out so soon after a flood.
+            assertThat(server.http()
+                            .post("/v1/auth/login", "username", "nobody", "password", "a wrong one")
+                            .statusCode())
+                    .isEqualTo(403);
+
             signalReader("CONT");
             Await.until(
                     "the log counts each dropped line",
@@ -86,10 +98,14 @@ class UnreadOutputIT {
                                     .mapToLong(notice -> Long.parseLong(notice.group(1)))
                                     .sum()
                             == Metrics.of(server).value(DROPPED));
-            assertThat(server.log()).as("the latest lines are kept").contains("instance=127.0.0.5:80");
+            Await.until("the latest lines are kept", SOON, () -> server.log().contains("login refused"));
+            Await.until("the last audit entry arrives", SOON, () -> auditLines(server, "127.0.0.5") > 0);
+            assertThat(auditLines(server, "unread")).isEqualTo(20 * BATCH);
+            assertThat(Metrics.of(server).sum("registry_flight_recorder_dropped_total"))
+                    .isZero();
 
             signalReader("STOP");
-            flood(client, "again", 1);
+            flood(client, "again", 10);
             server.stop();
             assertThat(server.awaitExit()).isEqualTo(143);
         }
@@ -106,9 +122,7 @@ class UnreadOutputIT {
 
             Await.until("the last line arrives", SOON, () -> server.log().contains("\"kind\":\"stopped\""));
             String log = server.log();
-            assertThat(log.lines().filter(line -> line.startsWith("{\"log\":\"audit\"") && line.contains("leaving")))
-                    .size()
-                    .isEqualTo(2 * 30 * BATCH);
+            assertThat(auditLines(server, "leaving")).isEqualTo(2 * 30 * BATCH);
             assertThat(log.contains("stopping: moving the clients")).isTrue();
             assertThat(NOTICE.matcher(log).find()).isFalse();
         }
@@ -171,14 +185,24 @@ class UnreadOutputIT {
         }
     }
 
-    private TestServer piped(String option) {
-        return piped(TestServer.script(512), option);
+    private static long auditLines(TestServer server, String text) {
+        return server.log()
+                .lines()
+                .filter(line -> line.startsWith("{\"log\":\"audit\"") && line.contains(text))
+                .count();
     }
 
-    private TestServer piped(List<String> command, String option) {
+    private TestServer piped(String... options) {
+        return piped(TestServer.script(512), options);
+    }
+
+    private TestServer piped(List<String> command, String... options) {
         List<String> starter = new ArrayList<>(List.of("sh", "-c", THROUGH_A_PIPE, directory.toString()));
         starter.addAll(command);
-        return TestServer.forkBy(starter, TestServer.CHEAP_HASHES, option);
+        return TestServer.forkBy(
+                starter,
+                Stream.concat(Stream.of(TestServer.CHEAP_HASHES), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private void signalReader(String name) throws IOException {
