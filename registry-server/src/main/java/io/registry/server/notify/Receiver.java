@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -86,12 +87,10 @@ final class Receiver {
         String status = "status " + response.statusCode();
         boolean success = response.statusCode() / 100 == 2;
         if (format == Format.JSON || format == Format.SLACK) {
-            boolean accepted = success
-                    && (format == Format.JSON
-                            || !PAGE.matcher(new String(response.body(), UTF_8)).lookingAt());
-            return accepted
+            String refusal = success && format == Format.SLACK ? refusalIn(response.body()) : "";
+            return success && refusal.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Failure(success ? status + " with an HTML page" : status, wait, false));
+                    : Optional.of(new Failure(status + refusal, wait, false));
         }
         // These robots also refuse with status 200, and a proxy may answer for them.
         String field = format == Format.FEISHU ? "code" : "errcode";
@@ -104,12 +103,37 @@ final class Receiver {
                 : Optional.of(new Failure(status + ", " + field + " " + code, wait, CONTENT_REFUSED.contains(code)));
     }
 
+    /** The chats that take Slack's format have no common answer for a success, so this looks for the known refusals. */
+    private static String refusalIn(byte[] body) {
+        if (PAGE.matcher(new String(body, UTF_8)).lookingAt()) {
+            return " with an HTML page";
+        }
+        for (String field : List.of("ok", "success")) {
+            JsonNode value = json(body).path(field);
+            if (value.isBoolean() && !value.booleanValue()) {
+                return ", " + field + " false";
+            }
+        }
+        for (String field : List.of("code", "errcode")) {
+            Integer code = number(body, field);
+            // A relay may repeat its status.
+            if (code != null && code != 0 && code / 100 != 2) {
+                return ", " + field + " " + code;
+            }
+        }
+        return "";
+    }
+
     private static @Nullable Integer number(byte[] body, String field) {
+        JsonNode value = json(body).path(field);
+        return value.isInt() ? value.intValue() : null;
+    }
+
+    private static JsonNode json(byte[] body) {
         try {
-            JsonNode value = RecordJson.MAPPER.readTree(body).path(field);
-            return value.isInt() ? value.intValue() : null;
+            return RecordJson.MAPPER.readTree(body);
         } catch (JacksonException notJson) {
-            return null;
+            return RecordJson.MAPPER.missingNode();
         }
     }
 

@@ -21,6 +21,15 @@ class ChatAnswersTest {
             SLACK    | 202 | ''                                     | accepted
             SLACK    | 200 | ' <!DOCTYPE html><p>Log in'            | status 200 with an HTML page
             SLACK    | 200 | \ufeff<html>                           | status 200 with an HTML page
+            SLACK    | 200 | {"ok":true}                            | accepted
+            SLACK    | 200 | {"name":"spaces/A/messages/B"}         | accepted
+            SLACK    | 200 | {"code":0,"errcode":0}                 | accepted
+            SLACK    | 200 | {"code":200,"msg":"sent"}              | accepted
+            SLACK    | 200 | {"ok":false,"error":"not_authed"}      | status 200, ok false
+            SLACK    | 200 | {"success":false}                      | status 200, success false
+            SLACK    | 200 | {"code":19002,"msg":"params error"}    | status 200, code 19002
+            SLACK    | 200 | {"errcode":40008}                      | status 200, errcode 40008
+            SLACK    | 200 | {"errcode":-1}                         | status 200, errcode -1
             SLACK    | 400 | {"success":false}                      | status 400
             FEISHU   | 400 | {"code":9499,"msg":"too many request"} | status 400, code 9499
             DINGTALK | 200 | {"errcode":430104}                     | only the counts
