@@ -60,11 +60,21 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
                 incidents.stream()
                         .filter(each -> !each.isFullLimit()
                                 && each.key().equals(finding.incident().key()))
-                        .map(each -> finding.since(each.sinceMillis()))
+                        .map(finding::continuing)
                         .forEach(full -> notices.add(new Notice.Started(full, List.of(full.incident()), 0)));
             }
         }
         return notices;
+    }
+
+    /** Lowers each full limit that has had room for long enough, without a message, so that it is announced if it fills. */
+    Announced eased(Sightings sightings) {
+        return new Announced(
+                target,
+                incidents.stream()
+                        .map(each -> each.isFullLimit() && sightings.hasHadRoom(each) ? each.withRoom() : each)
+                        .toList(),
+                bytesMax);
     }
 
     /** Leaves out the services of an application that were counted in its line, but had no room to be remembered. */
@@ -182,8 +192,8 @@ record Announced(Target target, List<Incident> incidents, int bytesMax) {
                 without.get(0).sinceMillis(),
                 Incident.MORE,
                 Map.of("count", String.valueOf(without.size())));
-        Incident incident =
-                new Incident(Incident.MORE, List.of(), problem.severity().externalName(), problem.sinceMillis(), null);
+        Incident incident = new Incident(
+                Incident.MORE, List.of(), problem.severity().externalName(), problem.sinceMillis(), null, null);
         return new Notice.Started(new Incident.Finding(incident, problem, List.of()), List.of(incident), 0);
     }
 

@@ -93,7 +93,11 @@ record ChatLines(Target target, Words words, Installation installation) {
         } else {
             text = words.of("interfaces-down", application(incident), started.interfaces());
         }
-        lines.add(words.of("started", text, time(incident.sinceMillis())));
+        // The time of a full limit is that of its first warning.
+        lines.add(
+                incident.isFullLimit()
+                        ? words.of("started.full", text)
+                        : words.of("started", text, time(incident.sinceMillis())));
         if (!finding.missing().isEmpty()) {
             lines.add(words.of("missing", value(String.join(", ", finding.missing()), SENTENCE_MAX)));
         }
@@ -155,7 +159,10 @@ record ChatLines(Target target, Words words, Installation installation) {
             return words.of("ended.no-majority", subject);
         }
         String title = words.find("problem." + incident.kind(), name -> null).orElse(incident.kind());
-        return words.of("ended", title, subject);
+        return words.find("limit." + incident.subject(), name -> null)
+                .filter(limit -> incident.is(Problem.Kind.CAPACITY))
+                .map(limit -> words.of("ended.limit", limit))
+                .orElse(words.of("ended", title, subject));
     }
 
     private String application(Incident incident) {

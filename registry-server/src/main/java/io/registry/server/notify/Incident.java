@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names the namespace, group and name of a service; for any other problem, its subject
  * @param application the Dubbo application that has provided the service, if that is known; 1.4.0 drops it
+ * @param eased how often a limit has had room again after it was full; null for never, and 1.5.0 drops it
  */
 record Incident(
         String kind,
         List<String> names,
         String severity,
         long sinceMillis,
-        @Nullable String application) {
+        @Nullable String application,
+        @Nullable Integer eased) {
 
     /** The kind of the one incident that stands for all those for which a target has no room. */
     static final String MORE = "more-problems";
@@ -47,15 +49,27 @@ record Incident(
         }
 
         Finding since(long millis) {
+            return new Finding(incident.with(incident.severity, millis, incident.eased), problem, missing);
+        }
+
+        /** Returns this as a later report of an incident that was announced. */
+        Finding continuing(Incident announced) {
             return new Finding(
-                    new Incident(incident.kind, incident.names, incident.severity, millis, incident.application),
-                    problem,
-                    missing);
+                    announced.with(incident.severity, announced.sinceMillis, announced.eased), problem, missing);
         }
     }
 
     private static Incident of(String kind, List<String> names, Problem problem, @Nullable String application) {
-        return new Incident(kind, names, problem.severity().externalName(), problem.sinceMillis(), application);
+        return new Incident(kind, names, problem.severity().externalName(), problem.sinceMillis(), application, null);
+    }
+
+    private Incident with(String newSeverity, long newSinceMillis, @Nullable Integer newEased) {
+        return new Incident(kind, names, newSeverity, newSinceMillis, application, newEased);
+    }
+
+    /** Returns this full limit as one that is only nearly full again. */
+    Incident withRoom() {
+        return with(Problem.Severity.WARNING.externalName(), sinceMillis, eased == null ? 1 : eased + 1);
     }
 
     Key key() {
@@ -70,7 +84,7 @@ record Incident(
         return kind.equals(MORE);
     }
 
-    /** A limit is announced when it is nearly full, and once more when it is full. */
+    /** A limit is announced when it is nearly full, and again each time that it becomes full. */
     boolean isFullLimit() {
         return is(Problem.Kind.CAPACITY) && severity.equals(Problem.Severity.CRITICAL.externalName());
     }

@@ -60,10 +60,15 @@ final class Outbox {
         this.serves = serves;
     }
 
-    /** Moves the cursor past the versions that need no message. */
+    /** Records what needs no message: versions that the target does not want, and full limits that have room again. */
     void refresh(@Nullable Lead lead) {
         long oldest = 0;
         if (lead != null) {
+            Announced announced = progress.announced(target);
+            Announced eased = announced.eased(ofLeader);
+            if (!eased.equals(announced)) {
+                progress.setAnnounced(eased);
+            }
             ConfigHistory history = lead.history();
             Backlog unwanted = Backlog.read(history, cursor(), target, 0);
             pass(unwanted, unwanted.afterGap());

@@ -3,6 +3,7 @@ package io.registry.server.notify;
 import io.registry.server.core.member.Problem;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,10 @@ final class Sightings {
     private final Map<Incident.Key, Sighting> recent = new LinkedHashMap<>();
 
     private final Map<Incident.Key, Long> ends = new LinkedHashMap<>();
+
+    /** The latest poll at which each limit was full. */
+    private final Map<Incident.Key, Long> lastFull = new HashMap<>();
+
     private long polls;
     private long firstMillis;
     private List<Incident.Finding> present = List.of();
@@ -48,6 +53,9 @@ final class Sightings {
         }
         for (Incident.Finding finding : found) {
             recent.merge(finding.incident().key(), new Sighting(finding, 1, polls, 0), this::continued);
+            if (finding.incident().isFullLimit()) {
+                lastFull.put(finding.incident().key(), polls);
+            }
         }
         recent.replaceAll((key, each) -> each.lastPoll() == polls - 1
                 ? new Sighting(each.finding(), each.count(), each.lastPoll(), wallMillis)
@@ -81,6 +89,7 @@ final class Sightings {
     void clear() {
         recent.clear();
         ends.clear();
+        lastFull.clear();
         polls = 0;
         present = List.of();
     }
@@ -94,6 +103,11 @@ final class Sightings {
         Sighting sighting = recent.get(incident.key());
         boolean mayRestart = incident.is(Problem.Kind.MEMBER_DOWN) || incident.is(Problem.Kind.NOT_SERVING);
         return sighting != null && sighting.count() > pollsNeeded * (mayRestart ? RESTART_FACTOR : 1);
+    }
+
+    /** Returns whether a limit is still reported, but has not been full for as long as a problem needs to end. */
+    boolean hasHadRoom(Incident limit) {
+        return recent.containsKey(limit.key()) && polls - lastFull.getOrDefault(limit.key(), 0L) > pollsNeeded;
     }
 
     /** Returns the problems that are present, or have not been absent for long. */

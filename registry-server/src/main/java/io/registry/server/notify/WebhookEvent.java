@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A notice in the format {@code json}. Its types and the names of its fields are part of the API.
@@ -58,7 +59,8 @@ record WebhookEvent(String id, String type, long atMillis, Map<String, Object> d
             if (incident.is(Problem.Kind.NO_MAJORITY)) {
                 data.put("missing", started.finding().missing());
             }
-            String id = problemId(incident) + (incident.isFullLimit() ? "_full" : "_started");
+            String full = "_full" + Objects.toString(incident.eased(), "");
+            String id = problemId(incident) + (incident.isFullLimit() ? full : "_started");
             return new WebhookEvent(id, "problem.started", incident.sinceMillis(), data);
         }
         if (notice instanceof Notice.Ended ended) {

@@ -54,7 +54,7 @@ class AnnouncedTest {
 
         assertThat(poll(7, nearly)).containsExactly(Samples.started(nearly));
         assertThat(poll(7, full)).containsExactly(Samples.started(full));
-        assertThat(poll(7, nearly)).isEmpty();
+        assertThat(poll(6, nearly)).isEmpty();
         assertThat(poll(7, full)).isEmpty();
         assertThat(poll(7)).containsExactly(Samples.ended(full, false));
     }
@@ -110,6 +110,7 @@ class AnnouncedTest {
         List<Notice> sent = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             sightings.add(List.of(found), 0);
+            announced = announced.eased(sightings);
             List<Notice> notices = announced.differences(sightings, service -> true);
             announced = announced.after(notices);
             sent.addAll(notices);

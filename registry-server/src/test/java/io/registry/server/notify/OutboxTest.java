@@ -32,6 +32,7 @@ class OutboxTest {
 
     private final PersistentStore store = new PersistentStore();
     private final Set<ServiceKey> serving = new HashSet<>();
+    private final List<String> ids = new ArrayList<>();
     private final Path dataDir;
     private ConfigHistory history = ConfigHistory.EMPTY;
 
@@ -76,11 +77,15 @@ class OutboxTest {
             List<String> messages = new ArrayList<>();
             while (true) {
                 Outbox.Lead lead = leads ? new Outbox.Lead(history, 0) : null;
+                outbox.refresh(lead);
+                store();
                 Outbox.Draft draft = outbox.draft(lead, Integer.MAX_VALUE, notices -> TEXT.fitting(notices, 0));
                 if (draft.message().size() == 0) {
                     return messages;
                 }
                 messages.add(TEXT.of(draft.message(), false, 0));
+                ids.add(WebhookEvent.of(draft.message(), Samples.installation("prod", ""), 0)
+                        .id());
                 assertThat(messages).hasSizeLessThan(50);
                 outbox.accepted(draft, 1_000);
                 store();
@@ -210,6 +215,39 @@ class OutboxTest {
 
         assertThat(new Member().sees(List.of())).containsExactly("Resolved: a:8848 reaches a majority again.");
         assertThat(new Member().sees(List.of())).isEmpty();
+    }
+
+    @Test
+    void aLimitThatFillsAgainAfterAMinuteWithRoomIsAnnouncedAgainWithANewId() {
+        List<Incident.Finding> nearly =
+                List.of(Incident.Finding.of(Reason.ZONE_LIMIT.warning("zone-limit", Map.of("used", 17, "max", 20))));
+        List<Incident.Finding> full =
+                List.of(Incident.Finding.of(Reason.ZONE_LIMIT.critical("zone-limit", Map.of("used", 20, "max", 20))));
+        String failing = "Problem: A limit is full, and calls that need more room fail now."
+                + " Zones: 20 of at most 20. At the limit, new ones are refused.";
+        Member member = new Member();
+        assertThat(member.sees(nearly)).first().asString().startsWith("Problem: Zones: 17 of at most 20.");
+        assertThat(member.sees(full)).first().isEqualTo(failing);
+
+        member.poll(6, nearly);
+        assertThat(member.read(true)).isEmpty();
+        assertThat(member.sees(full)).as("after less than a minute").isEmpty();
+
+        assertThat(member.sees(nearly)).isEmpty();
+        assertThat(member.sees(full)).first().isEqualTo(failing);
+
+        assertThat(member.sees(nearly)).isEmpty();
+        Member next = new Member();
+        assertThat(next.sees(full)).first().isEqualTo(failing);
+
+        Member last = new Member();
+        last.poll(1, nearly);
+        assertThat(last.read(true)).isEmpty();
+        assertThat(last.sees(full))
+                .as("a new leader has seen no minute with room")
+                .isEmpty();
+        assertThat(last.sees(List.of())).containsExactly("Resolved: The limit on zones has room again.");
+        assertThat(ids).hasSize(6).doesNotHaveDuplicates();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The texts of chat messages, of which those for problems are read from the console's scripts. */
@@ -33,6 +34,17 @@ class WordsTest {
         }
         for (Problem.Kind kind : Problem.Kind.values()) {
             assertThat(words.of("problem." + kind.externalName())).containsPattern("\\p{IsHan}");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Language.class)
+    void everyLimitHasAName(Language language) {
+        Words words = new Words(language);
+        for (Reason reason : Reason.values()) {
+            if (reason.warning("").kind() == Problem.Kind.CAPACITY) {
+                assertThat(words.of("limit." + reason.externalName())).isNotBlank();
+            }
         }
     }
 
