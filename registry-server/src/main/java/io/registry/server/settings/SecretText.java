@@ -8,9 +8,16 @@ public final class SecretText {
     private static final Pattern SETTING =
             Pattern.compile(".*(secret|password|token-keys)|registry\\.notify\\..*\\.url");
 
-    /** As Spring, Kubernetes and systemd leave them. Without an underscore, a word after a dollar may be a password. */
-    private static final Pattern PLACEHOLDER =
-            Pattern.compile("\\$\\{[\\w.-]+(:[^}]*)?}|\\$\\([A-Za-z_]\\w+\\)|^\\$[A-Z]+_[A-Z0-9_]+$");
+    /** As Spring and Kubernetes leave them. */
+    private static final String IN_BRACKETS = "(\\$\\{[\\w.-]+(:[^}]*)?}|\\$\\([A-Za-z_]\\w+\\))";
+
+    /**
+     * Brackets next to a letter or digit may be part of a generated password, unless they hold what looks like the name
+     * of a variable or property. So may a word after a dollar, as systemd leaves it, unless it has an underscore.
+     */
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\p{Alnum})" + IN_BRACKETS + "(?!\\p{Alnum})"
+            + "|(?=\\$.([A-Z][A-Z0-9_]{2,}|[a-z]{2,}[._-][a-z._-]{2,})[:})])" + IN_BRACKETS
+            + "|^\\$[A-Z]+_[A-Z0-9_]+$");
 
     /**
      * The line of a secret, in properties, variables or YAML. No meaningful value contains one. After a backslash, its
@@ -20,6 +27,10 @@ public final class SecretText {
             Pattern.compile("(?i)([r\\r]egistry[._](access|cluster|mirror|notify|tls)|nacos[._](auth|core))"
                     + "[._][\\w.-]{0,60}(secret|password|token|keys?|url|value)\\s*[=:]"
                     + "|\\s([a-z-]{0,20}(secret|password)|token-keys|url(?=:\\W*http)):");
+
+    /** What a logging pattern may say about secrets: the options of {@code %replace}, and the label of a field. */
+    private static final Pattern OF_LOGGING = Pattern.compile(
+            "(?<=\\))\\{(?:'(?:[^'\\\\]|\\\\.)*+'|\"(?:[^\"\\\\]|\\\\.)*+\"|[^}'\"])*+}" + "|:\\W{0,3}%(?:X|mdc)\\{");
 
     /** This also fits the secrets of other programs, and some filters of LDAP. */
     private static final Pattern ASSIGNMENT =
@@ -41,7 +52,7 @@ public final class SecretText {
 
     /** Returns whether a value has swallowed the line of a secret, as after a lost line break or a final backslash. */
     static boolean hasSecretLine(String value) {
-        return LINE.matcher(value).find();
+        return LINE.matcher(OF_LOGGING.matcher(value).replaceAll("%")).find();
     }
 
     /** Hides the rest of a value from where it seems to set a secret. */

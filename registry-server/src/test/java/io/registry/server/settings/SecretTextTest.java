@@ -136,8 +136,29 @@ class SecretTextTest {
         assertThat(settings.warnings()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "%replace(%m){' password:[^ ]+', ' password:***'}%n",
+                "%replace(%m){\" secret:.{1,64}\", \" secret:***\"}%n",
+                "%replace(%replace(%m){' password:.+', ''}){' url: http.+', ' url: http***'}%n",
+                "%replace(%m){registry.cluster.secret=.+, registry.cluster.secret=***}%n",
+                "%d has-secret: %X{hasSecret} password: [%mdc{strength}] %m%n"
+            })
+    void aLoggingPatternMayMaskOrMentionSecrets(String pattern) throws IOException {
+        Settings settings = settings("properties", "logging.pattern.console=" + pattern);
+
+        RegistryProperties.read(settings);
+
+        assertThat(settings.warnings()).isEmpty();
+    }
+
     @Test
     void aLoggingPatternThatSwallowedASecretIsRefused() {
+        assertThat(refusal(
+                        "properties",
+                        "logging.pattern.console=%replace(%m){' password:.+', ''}registry.cluster.secret=hush'}hush"))
+                .contains("a line break");
         assertThat(refusal("properties", "logging.pattern.console=%m%nregistry.cluster.secret=hushhush"))
                 .contains("a line break");
         assertThat(refusal("yml", "logging.pattern.console: '%m%n~  url: http://127.0.0.1/hush'"))
@@ -219,6 +240,24 @@ class SecretTextTest {
 
         assertThat(RegistryProperties.read(settings).cluster().secret()).isEqualTo("hushhush");
         assertThat(settings.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Xy7$(k9)pQ2z", "Xy7${k9}pQ2z", "$(Tq)8vLm2#x", "8vLm2#x$(Tq_r)", "Pa$(word)99"})
+    void aPasswordThatHappensToHaveBracketsIsNoPlaceholder(String password) {
+        Settings settings = settings(
+                Map.of(), "--registry.access.admin-password=" + password, "--registry.cluster.secret=" + password);
+
+        assertThat(RegistryProperties.read(settings).placeholders()).isEmpty();
+        assertThat(settings.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$(pw)", "shop-$(pw)", "${a}${b}", "shop$(SUFFIX)1", "shop${DB_PW}", "shop${admin.suffix}"})
+    void aPlaceholderIsFoundInALongerPassword(String password) {
+        assertThat(RegistryProperties.read(settings(Map.of(), "--registry.access.admin-password=" + password))
+                        .placeholders())
+                .containsExactly("registry.access.admin-password");
     }
 
     /** Whether it would become the password is known only when the accounts are loaded. */
