@@ -43,7 +43,7 @@ final class PrometheusRoutes {
     /** Prometheus stores a plain label with every series, where all readers of a dashboard can see it. */
     private static final Pattern SECRET = Pattern.compile(
             "pass(word|wd|phrase)|pwd|secret(?!ary)|credential|(api|access|private)_?key"
-                    + "|((?<![a-z])pass|(?-i:Pass)|token)_?(key|value|[0-9]+)?$",
+                    + "|((?<!by|com)pass|(?-i:Pass)|token|jwt|authorization)_?(key|value|[0-9]+)?$",
             Pattern.CASE_INSENSITIVE);
 
     private static final Param<String> NAMESPACE =

@@ -107,7 +107,14 @@ class PrometheusRoutesTest {
                 "authToken2",
                 "token.value",
                 "X-Api-Key",
-                "credentials"
+                "credentials",
+                "DBPASS",
+                "dbpass2",
+                "standbyPass",
+                "authorization",
+                "http.Authorization",
+                "jwt",
+                "JWT_KEY"
             })
     void aSecretHasOnlyTheLabelThatPrometheusDoesNotStore(String key) {
         Map<String, String> labels = labels("127.0.0.5", Map.of(key, "not-a-real-secret"));
@@ -124,6 +131,10 @@ class PrometheusRoutesTest {
                 "tokenizer",
                 "secretary",
                 "bypass",
+                "BYPASS",
+                "compass",
+                "authorization_mode",
+                "jwt_issuer",
                 "passive",
                 "shard_key",
                 "token_bucket",
