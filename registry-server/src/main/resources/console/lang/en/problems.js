@@ -273,5 +273,6 @@ export default {
   'advice.log-gaps':
     'Look at what reads its output, such as the container runtime or a log shipper, and at the disk of the log.',
   'text.audit-gaps': 'Events missing in the audit log of {subject}: {count}.',
-  'advice.audit-gaps': 'Look at the disk: it is full, or too slow.',
+  'advice.audit-gaps':
+    'Look at the disk: it is full, or too slow. If the entries are printed, also look at what reads the output.',
 };

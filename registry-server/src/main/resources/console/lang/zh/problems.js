@@ -143,7 +143,7 @@ export default {
   'text.log-gaps': '{subject} 的日志因无法写出而缺失 {count} 行。',
   'advice.log-gaps': '请检查读取其输出的程序（如容器运行时或日志采集器）以及日志所在的磁盘。',
   'text.audit-gaps': '{subject} 的审计日志缺失 {count} 条事件。',
-  'advice.audit-gaps': '请检查磁盘是否已满或过慢。',
+  'advice.audit-gaps': '请检查磁盘是否已满或过慢；如果审计日志也输出到标准输出，请同时检查读取输出的程序。',
   'text.loss-held': '{service} 的 {total} 个实例中有 {count} 个同时掉线，消费者最多还会在 {seconds} 秒内获得它们。',
   'advice.loss-held': '请确认它们是已宕机，还是连不上注册中心。若确已下线，请在服务页面结束暂留。',
   'text.heartbeats-missed': '{service} 的 {total} 个实例中有 {count} 个不健康：{addresses}。',

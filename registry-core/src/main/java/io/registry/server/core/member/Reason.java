@@ -421,7 +421,7 @@ public enum Reason {
     AUDIT_GAPS(
             Kind.NOT_RECORDED,
             "Events missing in the audit log of {subject}: {count}.",
-            "Look at the disk: it is full, or too slow.");
+            "Look at the disk: it is full, or too slow. If the entries are printed, also look at what reads the output.");
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
