@@ -130,7 +130,7 @@ class HistoryUpgradeIT {
         comeAndGo(members, nextPreviews(6));
 
         Map<Entry, List<String>> versions = agreedVersions(step, members);
-        assertThat(mistakes.stream().noneMatch(entry -> versions.get(entry).isEmpty()))
+        assertThat(mistakes.stream().map(versions::get).noneMatch(List.of()::equals))
                 .as("all three can be restored after %s", step)
                 .isEqualTo(finalized);
     }
