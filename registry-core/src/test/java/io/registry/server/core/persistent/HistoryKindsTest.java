@@ -222,11 +222,11 @@ class HistoryKindsTest {
         if (bytes(whole, isOwn) <= BOUND * 7 / 8) {
             assertThat(dropped).as("Dubbo takes nothing from people").noneMatch(isOwn);
         }
-        if (bytes(whole, isOwn.and(version -> !endsDeleted(whole, version.key()))) <= BOUND * 3 / 8) {
-            assertThat(dropped).as("nothing is taken from living entries").noneMatch(isLiving);
-        }
-        // The deletion of an entry with a gray release is two changes.
+        // The deletion of an entry with a gray release is two changes, and the entry still lives after the first.
         if (whole.lastId() == lastIdBefore + 1) {
+            if (bytes(whole, isOwn.and(version -> !endsDeleted(whole, version.key()))) <= BOUND * 3 / 8) {
+                assertThat(dropped).as("nothing is taken from living entries").noneMatch(isLiving);
+            }
             assertThat(dropped)
                     .as("no more goes than is needed")
                     .anyMatch(version -> history().bytes() + ConfigBytes.version(version) > BOUND);
