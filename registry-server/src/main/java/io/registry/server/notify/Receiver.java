@@ -110,8 +110,8 @@ final class Receiver {
         }
         for (String field : List.of("ok", "success")) {
             JsonNode value = json(body).path(field);
-            if (value.isBoolean() && !value.booleanValue()) {
-                return ", " + field + " false";
+            if (value.isBoolean()) {
+                return value.booleanValue() ? "" : ", " + field + " false";
             }
         }
         for (String field : List.of("code", "errcode")) {

@@ -23,6 +23,7 @@ class ChatAnswersTest {
             SLACK    | 200 | \ufeff<html>                           | status 200 with an HTML page
             SLACK    | 200 | {"ok":true}                            | accepted
             SLACK    | 200 | {"name":"spaces/A/messages/B"}         | accepted
+            SLACK    | 200 | {"ok":true,"code":1}                   | accepted
             SLACK    | 200 | {"code":0,"errcode":0}                 | accepted
             SLACK    | 200 | {"code":200,"msg":"sent"}              | accepted
             SLACK    | 200 | {"ok":false,"error":"not_authed"}      | status 200, ok false
