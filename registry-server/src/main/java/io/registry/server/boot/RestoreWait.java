@@ -64,7 +64,7 @@ final class RestoreWait implements AutoCloseable {
         // The others may have finished a moment ago.
         RestoreMark mark = RestoreMark.of(store.state());
         long since = Math.max(0, wallMillis.getAsLong() - mark.finishedMillis());
-        serve(mark.intoNew() ? PROVIDERS_RETURN.minusMillis(since) : Duration.ZERO);
+        serve(mark.awaited() ? PROVIDERS_RETURN.minusMillis(since) : Duration.ZERO);
     }
 
     private void checkLater() {
@@ -82,6 +82,8 @@ final class RestoreWait implements AutoCloseable {
                 LOG.info("the cluster has its data: serving, but no empty list for {} s", PROVIDERS_RETURN.toSeconds());
                 serve(PROVIDERS_RETURN);
             }
+        } catch (RuntimeException e) {
+            LOG.error("the cluster has its data, but this member has failed to serve it: start it again", e);
         } finally {
             deciding.unlock();
         }

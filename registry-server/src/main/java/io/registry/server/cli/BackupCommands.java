@@ -43,7 +43,7 @@ abstract class BackupCommands implements Subcommand {
 
     private static final String LOGINS_END = "warning: applications must log in, and no backup holds the keys that sign"
             + " their logins. After a restore, restart those with nacos-client before 2.5 (as in Spring Cloud Alibaba up to"
-            + " 2023.0.3.3) or with Nacos's Go client, providers first. To avoid that, keep the keys in"
+            + " 2023.0.3.3), providers first. To avoid that, keep the keys in"
             + " registry.access.token-keys";
 
     @Parameters(paramLabel = "FILE", description = "The backup, or - for a pipe.")
@@ -190,7 +190,7 @@ abstract class BackupCommands implements Subcommand {
     @Command(description = "Restores a backup into a new cluster, or after a confirmation into its own.")
     static final class Restore extends BackupCommands {
 
-        private static final String IN_USE = io.registry.server.storage.Restore.IN_USE;
+        private static final String UNCONFIRMED = io.registry.server.storage.Restore.UNCONFIRMED;
 
         @Option(names = "--yes", description = "Restores into a cluster that is in use without asking.")
         private boolean confirmed;
@@ -237,26 +237,29 @@ abstract class BackupCommands implements Subcommand {
             try {
                 upload(terminal, server, call);
             } catch (RemoteException e) {
-                if (!e.reason().startsWith(IN_USE)) {
+                if (e.status() != 409 || !e.reason().contains(UNCONFIRMED)) {
                     throw e;
                 }
-                terminal.print("The cluster at " + server.address() + " is in use. The restore would:");
-                for (String effect : e.reason().substring(IN_USE.length()).split("; ", -1)) {
+                String question = e.reason().substring(e.reason().indexOf(UNCONFIRMED) + UNCONFIRMED.length());
+                int effects = question.indexOf(": ") + 1;
+                terminal.print(question.substring(0, effects));
+                for (String effect : question.substring(effects).strip().split("; ", -1)) {
                     terminal.print("  " + effect);
                 }
-                confirm(terminal);
+                confirm(terminal, server);
                 upload(terminal, server, call.with("confirmed", true));
             }
         }
 
-        private void confirm(Terminal terminal) throws IOException {
+        private void confirm(Terminal terminal, RemoteServer server) throws IOException {
             if (confirmed) {
                 return;
             }
             if (!terminal.attached().contains(Terminal.Channel.IN)) {
-                throw new CommandFailure("no terminal to ask at (expected: --yes); nothing was changed");
+                throw new CommandFailure(
+                        "no terminal to ask at (expected: --yes); nothing was changed at " + server.address());
             }
-            if (!terminal.confirm("Restore into this cluster?")) {
+            if (!terminal.confirm("Restore into the cluster at " + server.address() + "?")) {
                 throw new CommandFailure("not confirmed; nothing was changed");
             }
         }

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Restores a backup by proposing ordinary commands, which Raft replicates. Existing state is allowed only if the backup
@@ -34,8 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Restore {
 
-    /** How the refusal begins that asks for a confirmation. What the restore would do follows, parted by semicolons. */
-    public static final String IN_USE = "cluster: in use (expected: a new one, or confirmed=true). The restore would ";
+    private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
+
+    /** In a refusal that asks for a confirmation. The cause follows, and after a colon the effects, parted by semicolons. */
+    public static final String UNCONFIRMED = "(expected: true). ";
+
+    /** After this time, a cluster that serves has gone on without the rest of an unfinished restore. */
+    private static final Duration REPEATED_WITHIN = Duration.ofHours(1);
 
     /** The number of concurrent proposals, so that several share one disk sync. */
     private static final int WINDOW = 64;
@@ -91,24 +99,24 @@ public final class Restore {
     /**
      * Returns when the whole backup is committed and found in the state.
      *
+     * @param awaited whether this member awaits a restore
      * @throws RegistryException {@code ILLEGAL_STATE}, before any change, if the cluster has state that the backup
-     *     lacks, or is {@link #IN_USE} and the restore is not confirmed; otherwise the Raft log's error, with the progress so far
+     *     lacks, or if the restore needs a confirmation; otherwise the Raft log's error, with the progress so far
      * @throws IOException if the file cannot be read
      */
-    public void run(BackupFile file, boolean confirmed) throws IOException {
+    public void run(BackupFile file, boolean awaited, boolean confirmed) throws IOException {
         Steps steps = new Steps(file.counts().changes());
         PersistentState state = steps.currentState();
         PersistentState present = state.portable();
         RestoreComparison comparison = RestoreComparison.of(file, present);
         refuseObstacles(present, comparison.obstacles());
-        if (!confirmed && needsConfirmation(file, state, comparison)) {
-            List<String> effects = comparison.effects();
-            throw new RegistryException(
-                    ErrorCode.ILLEGAL_STATE,
-                    IN_USE + (effects.isEmpty() ? "change nothing" : String.join("; ", effects)));
+        if (!confirmed && awaited && file.counts().isEmpty()) {
+            throw unconfirmed("The backup is empty", List.of("end the wait, and tell the clients that nothing exists"));
         }
-        RestoreMark mark = new RestoreMark(file.checksum(), RestoreMark.lacksData(state), 0);
-        steps.commit(mark.commit());
+        if (!confirmed && isInUse(file, state, comparison)) {
+            throw unconfirmed("The cluster is in use", comparison.effects());
+        }
+        steps.commit(new RestoreMark(file.checksum(), awaited, false, wallMillis.getAsLong()).commit());
         progress = new Progress(0, steps.total);
         if (file.counts().versions() > 0 && present.history().size() > 0) {
             // Frees the ids that the versions of the backup have.
@@ -149,7 +157,34 @@ public final class Restore {
             steps.commit(retirement);
         }
         steps.stage(administrator);
-        steps.commit(mark.finishedAt(wallMillis.getAsLong()).commit());
+        steps.commit(new RestoreMark(file.checksum(), awaited, true, wallMillis.getAsLong()).commit());
+    }
+
+    /**
+     * Call every few seconds while this member serves. If it does so although an awaited restore is unfinished, the operator
+     * has given that up. The cluster then gets data of its own, and must not wait again when the setting returns.
+     */
+    public void forgetIfAbandoned() {
+        RestoreMark mark = RestoreMark.of(store.state());
+        if (!mark.holdsBackClients() || !log.staleness().isCurrent()) {
+            return;
+        }
+        PersistentCommand forget = new RestoreMark(mark.checksum(), false, false, mark.millis()).commit();
+        var unused = log.catchUp()
+                .thenCompose(current -> mark.equals(RestoreMark.of(store.state()))
+                        ? log.propose(forget)
+                        : CompletableFuture.completedFuture(CommandResult.CONFLICT))
+                .exceptionally(failure -> {
+                    LOG.warn("an abandoned restore is still marked as awaited, retrying: cause={}", failure.toString());
+                    return CommandResult.CONFLICT;
+                });
+    }
+
+    private static RegistryException unconfirmed(String cause, List<String> effects) {
+        return new RegistryException(
+                ErrorCode.ILLEGAL_STATE,
+                "confirmed: false " + UNCONFIRMED + cause + ", and the restore would: "
+                        + (effects.isEmpty() ? "change nothing" : String.join("; ", effects)));
     }
 
     private static void refuseObstacles(PersistentState present, FirstNames obstacles) {
@@ -174,11 +209,14 @@ public final class Restore {
         return count == 0 ? "" : count + " " + what + ", ";
     }
 
-    private boolean needsConfirmation(BackupFile file, PersistentState state, RestoreComparison comparison) {
+    private boolean isInUse(BackupFile file, PersistentState state, RestoreComparison comparison) {
         boolean changes = !comparison.effects().isEmpty();
         RestoreMark last = RestoreMark.of(state);
         // A caller who has missed the answer to a finished restore repeats it too.
-        if (last.checksum().equals(file.checksum()) && !(last.isFinished() && changes)) {
+        boolean repeatable = last.finished()
+                ? !changes
+                : last.awaited() || wallMillis.getAsLong() - last.millis() < REPEATED_WITHIN.toMillis();
+        if (repeatable && last.checksum().equals(file.checksum())) {
             return false;
         }
         // A cluster that has only ephemeral instances looks new, but its own backup can still revive a token or a

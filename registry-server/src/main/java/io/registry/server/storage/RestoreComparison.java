@@ -82,18 +82,25 @@ final class RestoreComparison {
         if (counterpart == null) {
             return List.of(saved.name());
         }
-        List<String> missing = new ArrayList<>(saved.missingFrom(present));
-        if (saved.value() instanceof Account user
-                && counterpart.value() instanceof Account now
-                && !user.passwordHash().equals(now.passwordHash())) {
-            missing.add("the former password of " + user.name());
-        } else if (missing.isEmpty()
-                && saved.value() instanceof PersistentState.Service service
-                && counterpart.value() instanceof PersistentState.Service now
-                && !service.overrides().equals(now.overrides())) {
-            missing.add("overrides of " + saved.name());
+        if (saved.value() instanceof Account user && counterpart.value() instanceof Account now) {
+            return returns(user, now);
         }
-        return missing;
+        List<String> missing = saved.missingFrom(present);
+        boolean ended = saved.value() instanceof PersistentState.Service service
+                && counterpart.value() instanceof PersistentState.Service now
+                && !service.overrides().equals(now.overrides());
+        return missing.isEmpty() && ended ? List.of("overrides of " + saved.name()) : missing;
+    }
+
+    private static List<String> returns(Account saved, Account now) {
+        List<String> names = new ArrayList<>();
+        if (!saved.passwordHash().equals(now.passwordHash())) {
+            names.add("the former password of " + saved.name());
+        }
+        saved.roles().stream()
+                .filter(role -> !now.roles().contains(role))
+                .forEach(role -> names.add("role " + role + " of " + saved.name()));
+        return names;
     }
 
     /** Returns the records of the state that the backup lacks. It overwrites the history and the administrator. */
@@ -117,6 +124,12 @@ final class RestoreComparison {
         long later = present.history().size() - sharedVersions;
         if (savedVersions > 0 && later > 0) {
             effects.add("erase " + later + " of the versions in the history");
+        }
+        Account first = present.accounts().user(Account.ADMINISTRATOR);
+        if (retirement() instanceof AccountCommand.DeleteUser) {
+            effects.add("delete the user " + Account.ADMINISTRATOR);
+        } else if (retirement() != null && first != null && first.isAdministrator()) {
+            effects.add("take " + Account.ADMIN_ROLE + " from " + Account.ADMINISTRATOR);
         }
         return effects;
     }

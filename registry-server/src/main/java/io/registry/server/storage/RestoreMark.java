@@ -10,12 +10,12 @@ import io.registry.server.core.persistent.PersistentState;
  * every member can tell an unfinished restore from data in use, also after a restart.
  *
  * @param checksum that of the file; empty if the cluster has never begun a restore
- * @param intoNew whether the cluster had no data before
- * @param finishedMillis when the restore finished, in epoch milliseconds; 0 until then
+ * @param awaited whether the cluster serves no client until the restore has finished
+ * @param millis when the restore began or, once it is {@code finished}, when it ended; in epoch milliseconds
  */
-public record RestoreMark(String checksum, boolean intoNew, long finishedMillis) {
+public record RestoreMark(String checksum, boolean awaited, boolean finished, long millis) {
 
-    private static final RestoreMark NONE = new RestoreMark("", false, 0);
+    private static final RestoreMark NONE = new RestoreMark("", false, false, 0);
 
     public static RestoreMark of(PersistentState state) {
         String stored = state.switches().get(ClusterSwitches.LAST_RESTORE);
@@ -23,25 +23,27 @@ public record RestoreMark(String checksum, boolean intoNew, long finishedMillis)
             return NONE;
         }
         String[] parts = stored.split(" ", -1);
-        return new RestoreMark(parts[0], Boolean.parseBoolean(parts[1]), Long.parseLong(parts[2]));
+        return new RestoreMark(
+                parts[0], Boolean.parseBoolean(parts[1]), Boolean.parseBoolean(parts[2]), Long.parseLong(parts[3]));
     }
 
     /** Returns whether a cluster has neither data of its own nor a whole backup. */
     public static boolean lacksData(PersistentState state) {
         RestoreMark mark = of(state);
-        return mark.equals(NONE) ? !RestoreComparison.hasData(state) : mark.intoNew && !mark.isFinished();
+        return mark.equals(NONE) ? !RestoreComparison.hasData(state) : mark.holdsBackClients();
     }
 
-    boolean isFinished() {
-        return finishedMillis != 0;
+    /** Returns when the restore finished, in epoch milliseconds; 0 if none has. */
+    public long finishedMillis() {
+        return finished ? millis : 0;
     }
 
-    RestoreMark finishedAt(long millis) {
-        return new RestoreMark(checksum, intoNew, millis);
+    boolean holdsBackClients() {
+        return awaited && !finished;
     }
 
     PersistentCommand commit() {
         return new AdminCommand.SetSwitch(
-                ClusterSwitches.LAST_RESTORE, checksum + " " + intoNew + " " + finishedMillis);
+                ClusterSwitches.LAST_RESTORE, checksum + " " + awaited + " " + finished + " " + millis);
     }
 }

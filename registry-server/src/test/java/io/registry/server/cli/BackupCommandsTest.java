@@ -62,7 +62,7 @@ class BackupCommandsTest {
 
             assertThat(other.run("restore", file).is(1).out())
                     .contains(
-                            "is in use. The restore would:",
+                            "The cluster is in use, and the restore would:",
                             "  bring back the former password of nacos",
                             "  bring back token pipeline of nacos",
                             "  bring back entry public@@G@@deleted",

@@ -59,6 +59,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The file of a backup, and what comes of it in a store. */
 class BackupFileTest {
 
+    private static final String IN_USE =
+            "confirmed: false (expected: true). The cluster is in use, and the restore would: ";
+
     private static final BackupSource ORIGIN = new BackupSource(1_700_000_000_000L, "orders größer", "node-1");
 
     @TempDir
@@ -121,7 +124,7 @@ class BackupFileTest {
         store.apply(new ConfigCommand.DeleteConfig(
                 new ConfigKey("", "G", "gone"), new WriteContext("", "", 9, 9, 30, 1 << 20)));
 
-        restorer(new ShortLog(store, Long.MAX_VALUE), store, 1 << 30).run(check(bytes(saved)), true);
+        restorer(new ShortLog(store, Long.MAX_VALUE), store, 1 << 30).run(check(bytes(saved)), false, true);
 
         assertThat(store.state().history().size()).isEqualTo(20);
         assertThat(store.state().history().versions(key))
@@ -141,7 +144,7 @@ class BackupFileTest {
         PersistentStore store = new PersistentStore();
 
         restorer(new ShortLog(store, Long.MAX_VALUE), store, saved.history().bytes() / 2)
-                .run(check(bytes(saved)), false);
+                .run(check(bytes(saved)), false, false);
 
         List<ConfigVersion> kept = store.state().history().versions(key);
         assertThat(kept)
@@ -241,7 +244,7 @@ class BackupFileTest {
             }
         };
 
-        restorer(log, store, 1 << 30).run(saved(source.state()), false);
+        restorer(log, store, 1 << 30).run(saved(source.state()), false, false);
 
         assertThat(store.state().portable()).isEqualTo(source.state());
         assertThat(inFlight).containsOnly(1, 2);
@@ -354,7 +357,9 @@ class BackupFileTest {
             PersistentStore store = founded("new");
             int committed = taken;
 
-            assertThatThrownBy(() -> restore(file, store, committed)).hasMessageContaining("repeat it");
+            assertThatThrownBy(() -> restorer(new ShortLog(store, committed + 1L), store, 1 << 30)
+                            .run(file, true, false))
+                    .hasMessageContaining("repeat it");
             assertThat(RestoreMark.lacksData(store.state())).isTrue();
 
             restore(file, store, Long.MAX_VALUE);
@@ -368,7 +373,7 @@ class BackupFileTest {
         PersistentStore store = accounts("changed");
 
         assertThatThrownBy(
-                        () -> restorer(new ShortLog(store, 2), store, 1 << 30).run(file, true))
+                        () -> restorer(new ShortLog(store, 2), store, 1 << 30).run(file, false, true))
                 .hasMessageContaining("repeat it");
         assertThat(RestoreMark.lacksData(store.state())).isFalse();
         restore(file, store, Long.MAX_VALUE);
@@ -386,7 +391,41 @@ class BackupFileTest {
         store.apply(new AccountCommand.DeleteUser("zoe"));
 
         assertThatThrownBy(() -> restore(file, store, Long.MAX_VALUE))
-                .hasMessageStartingWith(Restore.IN_USE + "bring back user zoe");
+                .hasMessageStartingWith(IN_USE + "bring back user zoe");
+    }
+
+    @Test
+    void anUnfinishedRestoreIntoAClusterThatServesIsAskedAboutAgainAfterAnHour() throws IOException {
+        BackupFile file = saved(accounts("old").state());
+        PersistentStore store = founded("new");
+        assertThatThrownBy(() -> restore(file, store, 1)).hasMessageContaining("repeat it");
+
+        assertThatThrownBy(() -> new Restore(new ShortLog(store, 0), store, 1 << 30, "member"::equals, () -> 3_600_001)
+                        .run(file, false, false))
+                .hasMessageStartingWith(IN_USE);
+    }
+
+    @Test
+    void theQuestionNamesAReturningRoleAndTheEndOfTheFirstAdministrator() throws IOException {
+        PersistentStore source = accounts("old");
+        source.apply(new AccountCommand.BindRole("ROLE_ADMIN", "zoe"));
+        source.apply(new AccountCommand.DeleteUser("nacos"));
+
+        assertThatThrownBy(() -> restore(saved(source.state()), accounts("again"), Long.MAX_VALUE))
+                .hasMessage(IN_USE + "bring back role ROLE_ADMIN of zoe; delete the user nacos");
+    }
+
+    @Test
+    void anEmptyBackupEndsAWaitOnlyAfterAConfirmation() throws IOException {
+        BackupFile empty = saved(founded("old").state());
+        PersistentStore store = founded("new");
+        Restore restore = restorer(new ShortLog(store, Long.MAX_VALUE), store, 1 << 30);
+
+        assertThatThrownBy(() -> restore.run(empty, true, false)).hasMessageContaining("The backup is empty");
+        assertThat(RestoreMark.lacksData(store.state())).isTrue();
+        restore.run(empty, true, true);
+
+        assertThat(RestoreMark.lacksData(store.state())).isFalse();
     }
 
     /** Such a cluster may have thousands of ephemeral instances. */
@@ -397,11 +436,11 @@ class BackupFileTest {
         BackupFile ofFormerMember = saved(source.state());
 
         assertThatThrownBy(() -> restore(ofFormerMember, founded("same"), Long.MAX_VALUE))
-                .hasMessage(Restore.IN_USE + "bring back drain d");
+                .hasMessage(IN_USE + "bring back drain d");
         PersistentStore store = founded("changed");
         assertThatThrownBy(() -> new Restore(new ShortLog(store, 0), store, 1 << 30, "n"::equals, () -> 1)
-                        .run(ofFormerMember, false))
-                .hasMessage(Restore.IN_USE + "bring back the former password of nacos; bring back drain d");
+                        .run(ofFormerMember, false, false))
+                .hasMessage(IN_USE + "bring back the former password of nacos; bring back drain d");
     }
 
     @Test
@@ -417,7 +456,7 @@ class BackupFileTest {
             }
         };
 
-        assertThatThrownBy(() -> restorer(losing, store, 1 << 30).run(file, false))
+        assertThatThrownBy(() -> restorer(losing, store, 1 << 30).run(file, false, false))
                 .hasMessageContaining("1 items differ from the file, such as permission of role reader");
     }
 
@@ -526,7 +565,7 @@ class BackupFileTest {
     private static void restore(BackupFile file, PersistentStore store, long taken) throws IOException {
         // The first command only marks the restore as begun.
         restorer(new ShortLog(store, Math.min(taken, Long.MAX_VALUE - 1) + 1), store, 1 << 30)
-                .run(file, false);
+                .run(file, false, false);
     }
 
     private static Restore restorer(PersistentLog log, PersistentStore store, long historyBytesMax) {

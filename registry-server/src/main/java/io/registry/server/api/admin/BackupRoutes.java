@@ -265,7 +265,7 @@ final class BackupRoutes {
                         place.limit().stateBytes());
             }
             LOG.info("restore begins: changes={} from={}", backup.counts().changes(), backup.source());
-            restore.run(backup, confirmed);
+            restore.run(backup, readiness.awaitsRestore(), confirmed);
             LOG.info("restore is complete: changes={}", backup.counts().changes());
             LOG.warn("restore: {}", backup.revivalWarning());
             return RecordJson.success(summary(backup));

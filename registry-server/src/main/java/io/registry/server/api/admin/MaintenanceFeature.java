@@ -46,6 +46,7 @@ public final class MaintenanceFeature implements Feature {
     private final NodeContext node;
     private final String address;
     private final BiConsumer<String, Level> setLogLevel;
+    private final Restore restore;
     private final BackupRoutes backups;
     private final @Nullable ScheduledBackups scheduled;
 
@@ -58,6 +59,7 @@ public final class MaintenanceFeature implements Feature {
         this.node = node;
         this.address = config.address();
         this.setLogLevel = setLogLevel;
+        this.restore = restore;
         PersistentStore store = node.core().local().store();
         BackupRoutes.Place place = new BackupRoutes.Place(config.dataDir(), config.diskReserve(), config.limit());
         backups = new BackupRoutes(
@@ -111,12 +113,15 @@ public final class MaintenanceFeature implements Feature {
     public void serving() {
         if (scheduled != null) {
             scheduled.start();
-            followRestores(scheduled);
         }
+        followRestores();
     }
 
-    private void followRestores(ScheduledBackups backups) {
-        backups.followRestore();
-        var unused = node.loop().after(RESTORE_CHECK, () -> followRestores(backups));
+    private void followRestores() {
+        var unused = node.loop().after(RESTORE_CHECK, this::followRestores);
+        restore.forgetIfAbandoned();
+        if (scheduled != null) {
+            scheduled.followRestore();
+        }
     }
 }

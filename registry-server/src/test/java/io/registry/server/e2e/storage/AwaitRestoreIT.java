@@ -177,27 +177,13 @@ class AwaitRestoreIT {
 
     @Test
     void theWaitOutlastsAnInterruptedRestoreAndARestart() throws IOException {
-        PersistentStore saved = new PersistentStore();
-        for (int i = 0; i < MANY; i++) {
-            saved.apply(new AdminCommand.PutNamespace(new Namespace("n" + i, "n" + i, "")));
-        }
-        ByteArrayOutputStream backup = new ByteArrayOutputStream();
-        BackupFile.write(
-                new BackupSource(1, "registry", "lost"), saved.state(), BackupFile.stateBytes(saved.state()), backup);
+        byte[] backup = largeBackup();
         try (TestServer server = TestServer.prepared(true, onLoopback(), List.of(AWAIT))) {
-            launchAwaiting(server);
-
-            var unused = upload(server, backup.toByteArray());
-            Await.until(
-                    "the restore has begun",
-                    SOON,
-                    Duration.ofMillis(10),
-                    () -> server.http().get(RESTORE).data().required("done").asInt() > 0);
-            server.kill();
+            killDuringARestore(server, backup);
             launchAwaiting(server);
 
             server.http().get(ENTRY).expect(503);
-            upload(server, backup.toByteArray()).join().ok();
+            upload(server, backup).join().ok();
             server.awaitReady();
             server.http().get(ENTRY).expect(404);
         }
@@ -219,16 +205,41 @@ class AwaitRestoreIT {
     }
 
     @Test
-    void aStartWithoutTheSettingEndsTheWait() {
-        try (TestServer waiting = TestServer.prepared(false, onLoopback(), List.of(AWAIT))) {
-            launchAwaiting(waiting);
-            waiting.stop();
-            try (TestServer server = waiting.with()) {
-                server.restart();
-
-                server.http().get(ENTRY).expect(404);
+    void aStartWithoutTheSettingEndsTheWaitForGood() throws IOException {
+        try (TestServer waiting = TestServer.prepared(true, onLoopback(), List.of(AWAIT))) {
+            killDuringARestore(waiting, largeBackup());
+            try (TestServer without = waiting.with()) {
+                without.restart();
+                without.http().post(ENTRY + "&content=mine").ok();
+                without.stop();
             }
+
+            waiting.restart();
+
+            assertThat(waiting.http().get(ENTRY).ok()).isEqualTo("mine");
         }
+    }
+
+    private static byte[] largeBackup() throws IOException {
+        PersistentStore saved = new PersistentStore();
+        for (int i = 0; i < MANY; i++) {
+            saved.apply(new AdminCommand.PutNamespace(new Namespace("n" + i, "n" + i, "")));
+        }
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        BackupFile.write(
+                new BackupSource(1, "registry", "lost"), saved.state(), BackupFile.stateBytes(saved.state()), backup);
+        return backup.toByteArray();
+    }
+
+    private static void killDuringARestore(TestServer server, byte[] backup) {
+        launchAwaiting(server);
+        var unused = upload(server, backup);
+        Await.until(
+                "the restore has begun",
+                SOON,
+                Duration.ofMillis(10),
+                () -> server.http().get(RESTORE).data().required("done").asInt() > 0);
+        server.kill();
     }
 
     private static Place onLoopback() {
