@@ -115,6 +115,14 @@ final class FollowerAppender extends LogAppenderBase {
         return confirmation;
     }
 
+    /**
+     * Queues an event for the leader, as an acknowledgement does. Ratis then checks the addition if this follower is being
+     * added, and otherwise what can be committed.
+     */
+    void wakeLeader() {
+        getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+    }
+
     @Override
     public void run() throws InterruptedException {
         while (isRunning()) {
@@ -245,7 +253,7 @@ final class FollowerAppender extends LogAppenderBase {
         } else if (!entries.isEmpty()) {
             follower.updateMatchIndex(last);
             follower.increaseNextIndex(last + 1);
-            getLeaderState().onFollowerSuccessAppendEntries(follower);
+            wakeLeader();
         }
     }
 

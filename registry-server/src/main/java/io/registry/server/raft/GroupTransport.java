@@ -6,6 +6,7 @@ import io.registry.server.raft.port.RaftPortClients;
 import io.registry.server.raft.port.RaftPortMessages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,18 @@ final class GroupTransport implements RaftServerRpc {
                 .filter(follower -> confirmation(follower, false).isDone())
                 .map(RaftPeerId::toString)
                 .toList();
+    }
+
+    /** Returns whether a follower has answered this member's latest term as the leader within a time. */
+    boolean hasAnswered(RaftPeerId follower, Duration time) {
+        FollowerAppender appender = appenders.get(follower);
+        return appender != null
+                && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() <= time.toMillis();
+    }
+
+    /** Keeps Ratis from looking for a lost majority for another 2 s. */
+    void postponeStepDown() {
+        appenders.values().stream().filter(FollowerAppender::isRunning).findAny().ifPresent(FollowerAppender::wakeLeader);
     }
 
     /** Sets the file to keep before this member asks for votes. Until then it asks for none. */

@@ -450,9 +450,10 @@ public final class RaftLog implements PersistentLog {
 
         @Override
         public void leader(String id) {
-            membership.leads(new NodeId(id));
+            NodeId leader = new NodeId(id);
+            membership.leads(leader);
             if (group != null) {
-                LOG.info("Raft leader elected: member={}{}", id, leads() ? " (this node)" : "");
+                LOG.info("Raft leader elected: member={}{}", id, leader.equals(membership.self()) ? " (this node)" : "");
             }
         }
 
@@ -746,7 +747,12 @@ public final class RaftLog implements PersistentLog {
 
     @Override
     public boolean leads() {
-        return membership.leader().equals(Optional.of(membership.self()));
+        if (group == null) {
+            return membership.leader().isPresent();
+        }
+        // Ratis reports each new leader, but not that one has stepped down.
+        RaftMember member = openMember();
+        return member != null && member.leadsMajority();
     }
 
     /** Returns what keeps this node from forming its cluster, while it knows no members. */

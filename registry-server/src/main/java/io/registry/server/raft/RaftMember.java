@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -69,6 +70,18 @@ final class RaftMember implements AutoCloseable {
 
     /** Less than a member waits for the commit index. */
     private static final int CONFIRM_MILLIS = 1_500;
+
+    /**
+     * A leader appends nothing while a majority has been silent for longer. Followers that are quick enough for a write
+     * to succeed answer within a heartbeat's interval plus {@link Forwarding#TIMEOUT}.
+     */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    /**
+     * For how much silence a leader keeps the lead while writes arrive. A majority that was only stalled or restarting
+     * can then go on at once, where an election would fail further writes.
+     */
+    private static final Duration LEAD_KEPT = Duration.ofSeconds(20);
 
     private final RaftServer server;
     private final RaftGroupId group;
@@ -205,8 +218,16 @@ final class RaftMember implements AutoCloseable {
         if (transferring) {
             return CompletableFuture.failedFuture(Refusal.noLeader());
         }
-        Submission submission = new Submission(entry);
         RaftServer.Division division = server.getDivision(group);
+        // Ratis looks for a lost majority only after 2 s without an event, and each entry is one. Until then it would
+        // store every write, and commit them all when the majority returns, however much later.
+        if (transport != null && isMajoritySilent(division, SILENCE_MAX)) {
+            if (!isMajoritySilent(division, LEAD_KEPT)) {
+                transport.postponeStepDown();
+            }
+            return CompletableFuture.failedFuture(Refusal.noLeader());
+        }
+        Submission submission = new Submission(entry);
         // The server's own method hands the request to a pool and blocks until the division has taken it there.
         return ((RaftClientAsynchronousProtocol) division)
                 .submitClientRequestAsync(RaftClientRequest.newBuilder()
@@ -280,6 +301,26 @@ final class RaftMember implements AutoCloseable {
         return server.getDivision(group).getInfo().isLeader();
     }
 
+    /** As {@link #leads}, but false once this member refuses writes for lack of a majority. Does not block. */
+    boolean leadsMajority() {
+        try {
+            RaftServer.Division division = server.getDivision(group);
+            DivisionInfo info = division.getInfo();
+            return info.isAlive() && info.isLeader() && !isMajoritySilent(division, SILENCE_MAX);
+        } catch (IOException noDivision) {
+            return false;
+        }
+    }
+
+    /** Returns false except on a ready leader: a new one has had no answers yet, and appends no write anyway. */
+    private boolean isMajoritySilent(RaftServer.Division division, Duration time) {
+        if (transport == null || !division.getInfo().isLeaderReady()) {
+            return false;
+        }
+        return !isMajority(
+                peer -> peer.equals(server.getId()) || transport.hasAnswered(peer, time), division.getRaftConf());
+    }
+
     /** Returns whether this member runs, and leaves changes to another. */
     boolean follows() throws IOException {
         DivisionInfo info = server.getDivision(group).getInfo();
@@ -315,9 +356,7 @@ final class RaftMember implements AutoCloseable {
                             : transport.confirmation(peer.getId(), exact);
             var unused = confirmation.thenRun(() -> {
                 confirming.add(peer.getId());
-                Collection<RaftPeer> previous = members.getPreviousPeers();
-                if (isMajority(confirming, members.getCurrentPeers())
-                        && (previous.isEmpty() || isMajority(confirming, previous))) {
+                if (isMajority(confirming::contains, members)) {
                     confirmed.complete(true);
                 }
             });
@@ -344,8 +383,14 @@ final class RaftMember implements AutoCloseable {
         return transport == null ? List.of() : transport.followers();
     }
 
-    private static boolean isMajority(Set<RaftPeerId> some, Collection<RaftPeer> voters) {
-        return voters.stream().map(RaftPeer::getId).filter(some::contains).count() > voters.size() / 2;
+    /** During a change it takes a majority of both the former and the new members. */
+    private static boolean isMajority(Predicate<RaftPeerId> some, RaftConfiguration members) {
+        Collection<RaftPeer> previous = members.getPreviousPeers();
+        return isMajority(some, members.getCurrentPeers()) && (previous.isEmpty() || isMajority(some, previous));
+    }
+
+    private static boolean isMajority(Predicate<RaftPeerId> some, Collection<RaftPeer> voters) {
+        return voters.stream().map(RaftPeer::getId).filter(some).count() > voters.size() / 2;
     }
 
     StoreStateMachine machine() {

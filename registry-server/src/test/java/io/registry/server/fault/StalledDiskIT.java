@@ -6,6 +6,8 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.StallingDisk;
+import io.registry.server.testkit.SteadyWriter;
+import io.registry.server.testkit.SteadyWriter.Outcome;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -48,15 +50,22 @@ class StalledDiskIT {
         try (TestCluster cluster = cluster()) {
             TestServer leader = cluster.leader();
             List<TestServer> followers = others(cluster, leader);
+            try (SteadyWriter writer = SteadyWriter.through(leader)) {
             StallingDisk.stall(followers.get(0));
             awaitWrite(leader);
+            int logged = leader.log().length();
 
             StallingDisk.stall(followers.get(1));
 
             assertThat(write(leader).statusCode()).isEqualTo(500);
             Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(followers.get(1)));
+            writer.await(Outcome.REFUSED);
             StallingDisk.resume(followers.get(0));
-            awaitWrite(leader);
+            writer.checkOn(List.of(leader, followers.get(0)));
+            assertThat(leader.log().substring(logged))
+                    .as("an election would have failed further writes")
+                    .doesNotContain("Raft leader elected");
+            }
         }
     }
 

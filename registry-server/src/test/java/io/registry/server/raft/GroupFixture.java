@@ -12,6 +12,7 @@ import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.SteadyWriter;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +46,7 @@ final class GroupFixture implements AutoCloseable {
         ClusterMember member = member("node" + nodes.size());
         LogFixture.Mark mark = new LogFixture.Mark();
         PeerSecret secret = SECRET;
-        private @Nullable LogFixture running;
+        private volatile @Nullable LogFixture running;
 
         private ClusterMember member(String id) {
             String http = "127.0.0.1:" + (proxy.port() + 1_000);
@@ -56,6 +59,10 @@ final class GroupFixture implements AutoCloseable {
 
         RaftLog log() {
             return fixture().log;
+        }
+
+        SteadyWriter writer() {
+            return LogFixture.writer(this::fixture);
         }
 
         InetSocketAddress listen() {
@@ -105,6 +112,13 @@ final class GroupFixture implements AutoCloseable {
     /** Stands for a node that knows no cluster, and so refuses none. */
     static ForeignNodes blankNode() {
         return new ForeignNodes(LogFixture.NODE, () -> KnownMembers.NOTHING, System::nanoTime);
+    }
+
+    /** See {@link SteadyWriter#check}. */
+    static void check(SteadyWriter writer, Node... members) {
+        writer.check(Stream.of(members)
+                .<Predicate<String>>map(member -> member.fixture()::has)
+                .toList());
     }
 
     Node add() {

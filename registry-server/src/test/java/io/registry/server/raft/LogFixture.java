@@ -19,6 +19,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.settings.HeapShares;
 import io.registry.server.storage.LogMark;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SteadyWriter;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,6 +38,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -210,6 +212,16 @@ final class LogFixture implements AutoCloseable {
     /** Proposes an idempotent command until it is acknowledged. */
     void insist(PersistentCommand command) {
         Await.until("acknowledged: " + command, Duration.ofSeconds(60), () -> accepts(command));
+    }
+
+    /** Starts a writer that follows a member through its restarts. */
+    static SteadyWriter writer(Supplier<LogFixture> through) {
+        return new SteadyWriter(dataId -> through.get().log.propose(text(dataId, 1, 1)));
+    }
+
+    /** Returns whether this member has applied a write of {@link #text}. */
+    boolean has(String dataId) {
+        return state().configuration().containsKey(new ConfigKey("", "g", dataId));
     }
 
     int instances() {

@@ -7,20 +7,48 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SteadyWriter;
+import io.registry.server.testkit.SteadyWriter.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("storage")
 @Tag("slow")
 class LostMajorityTest {
 
     @TempDir
     Path directory;
+
+    @Test
+    @Tag("long")
+    void aLeaderWithoutAMajorityStepsDownWhileWritesGoOn() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node leader = nodes.get(0);
+            try (SteadyWriter writer = leader.writer()) {
+                writer.await(Outcome.ACKNOWLEDGED);
+
+                nodes.subList(1, 3).forEach(Node::stop);
+
+                writer.await(Outcome.REFUSED);
+                assertThat(leader.log().leads()).isFalse();
+                RaftServer server = leader.log().member().server();
+                DivisionInfo role = server.getDivision(server.getGroupIds().iterator().next()).getInfo();
+                Await.until("it steps down", SOON, () -> !role.isLeader());
+                assertThat(leader.log().leads()).isFalse();
+                nodes.get(1).launch();
+                GroupFixture.check(writer, leader, nodes.get(1));
+            }
+        }
+    }
 
     @Test
     void nodesThatWereAllEmptiedOneAfterTheOtherFormANewCluster() throws IOException {
@@ -48,6 +76,8 @@ class LostMajorityTest {
             List<Node> nodes = group.start();
             Node survivor = nodes.get(0);
             Node emptied = nodes.get(1);
+            try (SteadyWriter writer = survivor.writer()) {
+            writer.await(Outcome.ACKNOWLEDGED);
             nodes.get(2).stop();
             emptied.wipe();
             emptied.launch();
@@ -55,6 +85,7 @@ class LostMajorityTest {
                     "told the old list",
                     SOON,
                     () -> !emptied.log().membership().members().isEmpty());
+            writer.await(Outcome.REFUSED);
             survivor.stop();
             force(survivor, "forced");
             survivor.launch();
@@ -68,6 +99,8 @@ class LostMajorityTest {
 
             emptied.awaitStarted();
             emptied.fixture().insist(LogFixture.put(1));
+            GroupFixture.check(writer, survivor, emptied);
+            }
         }
     }
 

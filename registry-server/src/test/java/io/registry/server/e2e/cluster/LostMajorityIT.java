@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.SteadyWriter;
+import io.registry.server.testkit.SteadyWriter.Outcome;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
@@ -29,7 +31,8 @@ class LostMajorityIT {
 
     @Test
     void aSurvivorBecomesTheOnlyMemberAndTheOthersAreAddedAgain() throws IOException, InterruptedException {
-        try (TestCluster cluster = TestCluster.fork(3)) {
+        try (TestCluster cluster = TestCluster.fork(3);
+                SteadyWriter writer = SteadyWriter.through(cluster.node(1))) {
             TestServer survivor = cluster.node(1);
             List<TestServer> lost = List.of(cluster.node(0), cluster.node(2));
             Http http = survivor.http();
@@ -42,6 +45,7 @@ class LostMajorityIT {
             http.post("/v1/ns/instance?serviceName=db&ip=127.0.0.9&port=9&ephemeral=false")
                     .ok();
             http.post(ENTRY + "before&content=kept").ok();
+            writer.await(Outcome.ACKNOWLEDGED);
             lost.forEach(TestServer::kill);
             for (TestServer node : lost) {
                 node.deleteData();
@@ -50,6 +54,7 @@ class LostMajorityIT {
             }
             String data = survivor.dataDirectory().toString();
             assertThat(force("--yes", data).output()).contains("is in use by another process");
+            writer.await(Outcome.REFUSED);
             survivor.kill();
 
             Path copy = survivor.dataDirectory().resolveSibling("copy");
@@ -58,10 +63,8 @@ class LostMajorityIT {
             assertThat(preview.status()).isZero();
             assertThat(preview.output())
                     .startsWith("survivor " + survivor.address() + ": term ")
-                    .contains(
-                            "1 services, 1 configuration entries, 0 namespaces, 2 users",
-                            "MAY BE LOST",
-                            "Nothing was changed");
+                    .containsPattern("1 services, [1-9]\\d* configuration entries, 0 namespaces, 2 users")
+                    .contains("MAY BE LOST", "Nothing was changed");
             Run forced = force("--yes", data);
             assertThat(forced.status()).as(forced.output()).isZero();
             survivor.restart();
@@ -75,6 +78,7 @@ class LostMajorityIT {
                         () -> http.post(MEMBERS, "address", node.address()).statusCode() == 200);
                 node.awaitReady();
             }
+            writer.checkOn(cluster.nodes());
             survivor.kill();
             for (TestServer node : lost) {
                 Http joined = node.http();

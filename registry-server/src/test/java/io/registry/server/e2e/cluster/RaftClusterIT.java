@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Http.Response;
+import io.registry.server.testkit.Metrics;
+import io.registry.server.testkit.SteadyWriter;
+import io.registry.server.testkit.SteadyWriter.Outcome;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.WireAssert;
@@ -63,18 +66,29 @@ class RaftClusterIT {
 
     @Test
     void withoutAMajorityOnlyPersistentWritesFail() {
-        TestServer left = cluster.node(0);
+        Await.until("a write is taken", SOON, () -> exchange(cluster.node(0), "elected", 1).statusCode() == 200);
+        TestServer leader = cluster.leader();
+        try (SteadyWriter writer = SteadyWriter.through(leader)) {
+            loseAndRegainTheMajority(leader, writer);
+            writer.checkOn(cluster.nodes());
+        }
+    }
+
+    private static void loseAndRegainTheMajority(TestServer left, SteadyWriter writer) {
+        List<TestServer> lost = cluster.nodes().stream().filter(node -> !node.equals(left)).toList();
         String entry = "/v1/cs/configs?group=G&dataId=majority";
         left.http().post(entry + "&content=kept").ok();
         register(left, "majority", 1);
         awaitOnAll("majority", 1);
-        cluster.node(1).kill();
-        cluster.node(2).kill();
+        writer.await(Outcome.ACKNOWLEDGED);
+        lost.forEach(TestServer::kill);
 
         Response refused = exchange(left, "majority", 2);
 
         assertThat(refused.statusCode()).isEqualTo(500);
         assertThat(refused.body()).startsWith("errCode: 500, errMsg: no leader: a majority of the members ");
+        writer.await(Outcome.REFUSED);
+        assertThat(Metrics.of(left).sum("registry_leader")).isZero();
         // Only a member that has been without a leader for some seconds stops reporting entries as missing.
         Await.until(
                 "the member doubts its state",
@@ -86,10 +100,8 @@ class RaftClusterIT {
         assertThat(shown(left, "majority")).isEqualTo(1);
         WireAssert.ephemeralTrafficGoesOn(left);
 
-        cluster.node(1).launch();
-        cluster.node(2).launch();
-        cluster.node(1).awaitReady();
-        cluster.node(2).awaitReady();
+        lost.forEach(TestServer::launch);
+        lost.forEach(TestServer::awaitReady);
         Await.until(
                 "a write is taken again",
                 SOON,
@@ -132,6 +144,7 @@ class RaftClusterIT {
 
     @Test
     void wipedMemberRejoinsAndCountsForTheMajority() {
+        try (SteadyWriter writer = SteadyWriter.through(cluster.node(0))) {
         register(cluster.node(0), "blank", 1);
         cluster.node(1).kill();
         cluster.node(1).deleteData();
@@ -146,6 +159,8 @@ class RaftClusterIT {
                 () -> exchange(cluster.node(1), "blank", 2).statusCode() == 200);
         cluster.node(2).restart();
         assertThat(shown(cluster.node(2), "blank")).isEqualTo(2);
+        writer.checkOn(cluster.nodes());
+        }
     }
 
     @Test
