@@ -61,6 +61,9 @@ final class FollowerAppender extends LogAppenderBase {
     /** Each attempt reads the whole file. */
     private static final int SNAPSHOT_RETRY_MILLIS = 2_000;
 
+    /** After so many failed attempts, the chunks that a new server takes no longer count as progress. */
+    private static final int FAILED_SNAPSHOTS_MAX = 3;
+
     /** The signal of the superclass is lost unless its thread is waiting at that moment. */
     private final Semaphore signals = new Semaphore(0);
 
@@ -73,6 +76,7 @@ final class FollowerAppender extends LogAppenderBase {
     private long batchEnd;
 
     private long announcedCommit = RaftLog.INVALID_LOG_INDEX;
+    private int failedSnapshots;
     private Timestamp snapshotNotBefore = Timestamp.currentTime();
 
     FollowerAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
@@ -125,8 +129,16 @@ final class FollowerAppender extends LogAppenderBase {
 
     @Override
     public void run() throws InterruptedException {
+        if (isBeingAdded()) {
+            // Ratis dates the first answer back by 2 s, which would shorten the time for a slow start.
+            getFollower().updateLastRpcResponseTime();
+        }
         while (isRunning()) {
             signals.drainPermits();
+            if (isBeingAdded()) {
+                // By itself, Ratis checks an addition only when the server acknowledges entries, or nobody writes.
+                wakeLeader();
+            }
             long idleMillis;
             try {
                 idleMillis = step();
@@ -174,8 +186,11 @@ final class FollowerAppender extends LogAppenderBase {
      * snapshot only when the entries have followed.
      */
     private boolean isJoining() {
-        return getLeaderState().isFollowerBootstrapping(getFollower())
-                && !getFollower().hasAttemptedToInstallSnapshot();
+        return isBeingAdded() && !getFollower().hasAttemptedToInstallSnapshot();
+    }
+
+    private boolean isBeingAdded() {
+        return getLeaderState().isFollowerBootstrapping(getFollower());
     }
 
     private @Nullable SnapshotInfo dueSnapshot() {
@@ -231,11 +246,12 @@ final class FollowerAppender extends LogAppenderBase {
             throw deposed(reply.getTerm());
         }
         boolean accepted = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
-        if (isJoining() && accepted && follower.getNextIndex() + entries.size() >= logEnd) {
+        boolean complete = accepted && follower.getNextIndex() + entries.size() >= logEnd;
+        if (isJoining() && complete) {
             follower.setAttemptedToInstallSnapshot();
         }
         // Ratis gives up an addition only when the server falls silent, so one that stores nothing must seem to.
-        if (!isJoining() || accepted && !entries.isEmpty()) {
+        if (!isBeingAdded() || complete || accepted && !entries.isEmpty()) {
             follower.updateLastRpcResponseTime();
         }
         follower.updateLastRespondedAppendEntriesSendTime(sent);
@@ -298,7 +314,9 @@ final class FollowerAppender extends LogAppenderBase {
                 if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
                     throw deposed(reply.getTerm());
                 }
-                follower.updateLastRpcResponseTime();
+                if (!isBeingAdded() || failedSnapshots < FAILED_SNAPSHOTS_MAX) {
+                    follower.updateLastRpcResponseTime();
+                }
                 if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
                     break;
                 }
@@ -307,6 +325,7 @@ final class FollowerAppender extends LogAppenderBase {
                 }
             }
         } catch (IOException | RuntimeException e) {
+            failedSnapshots++;
             snapshotNotBefore = Timestamp.currentTime().addTimeMs(SNAPSHOT_RETRY_MILLIS);
             throw e;
         } finally {

@@ -44,6 +44,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -455,7 +456,9 @@ final class RaftMember implements AutoCloseable {
         for (ClusterMember each : members) {
             peers.add(RaftPeer.newBuilder(peer(each)).setPriority(priority).build());
         }
-        RaftClientReply reply = server.setConfiguration(new SetConfigurationRequest(
+        RaftClientReply reply;
+        try {
+        reply = server.setConfiguration(new SetConfigurationRequest(
                 proposer,
                 server.getId(),
                 group,
@@ -463,6 +466,11 @@ final class RaftMember implements AutoCloseable {
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setServersInNewConf(peers)
                         .build()));
+        } catch (ReconfigurationTimeoutException e) {
+            throw new IOException("membership change failed: the new member has made no progress in catching up, so the"
+ + " members are unchanged (expected: a node that keeps running and can store the data; see its"
+ + " log)", e);
+        }
         if (reply.getException() instanceof NotLeaderException) {
             throw Refusal.unknown();
         }

@@ -9,6 +9,7 @@ import io.registry.server.storage.NodeIdentity;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.FileSearch;
 import io.registry.server.testkit.Ports;
+import io.registry.server.testkit.SteadyWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
@@ -52,6 +54,7 @@ class ScalingTest {
     @Test
     void halfOfTheMembersLeaveAtOnceAndReturnOnTheirVolumes() throws IOException {
         scale(3);
+        try (SteadyWriter writer = LogFixture.writer(() -> pod(0).fixture())) {
         scale(6);
         awaitMembers(6);
         Path backup = Files.writeString(volumes.resolve("3/backup"), "not the node's");
@@ -68,6 +71,8 @@ class ScalingTest {
         start(3);
         awaitMembers(4);
         assertThat(members(0)).as("after a restart").isEqualTo(before);
+        writer.check(pods.values().stream().<Predicate<String>>map(pod -> pod.fixture()::has).toList());
+        }
     }
 
     @Test
