@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -49,9 +48,6 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     private final GroupChanges changes;
     private final DiskSpaceCheck admission;
     private final Supplier<@Nullable RaftMember> member;
-
-    /** A new transfer discards the files of the one before, which must not be in the middle of a chunk. */
-    private final ReentrantLock installing = new ReentrantLock();
 
     /** {@code member} supplies null while the Raft log is closed. */
     GroupRequestHandler(
@@ -108,7 +104,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
             case RaftPortMessages.INSTALL_SNAPSHOT -> {
                 var install = InstallSnapshotRequestProto.parseFrom(request);
                 checkAddressee(install.getServerRequest());
-                yield kept(open, install(open, install));
+                yield kept(open, open.install(install).toByteArray());
             }
             case RaftPortMessages.START_ELECTION -> {
                 var election = StartLeaderElectionRequestProto.parseFrom(request);
@@ -156,21 +152,6 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     private static byte[] kept(RaftMember open, byte[] response) throws IOException {
         open.keepVote();
         return response;
-    }
-
-    private byte[] install(RaftMember open, InstallSnapshotRequestProto request) throws IOException {
-        installing.lock();
-        try {
-            var chunk = request.getSnapshotChunk();
-            // A leader that missed the last response offers what is installed already, which needs no room.
-            if (chunk.getRequestIndex() == 0
-                    && open.committed() < chunk.getTermIndex().getIndex()) {
-                open.machine().beginTransfer(chunk.getTotalSize());
-            }
-            return open.server().installSnapshot(request).toByteArray();
-        } finally {
-            installing.unlock();
-        }
     }
 
     private Hello hello(@Nullable RaftMember open, ClusterMember caller) throws IOException {

@@ -162,8 +162,11 @@ final class GroupTransport implements RaftServerRpc {
             throw new IOException("member: " + to + " (expected: one whose address is known)");
         }
         try {
-            byte[] response =
-                    clients.to(address).call(kind, request, RESPONSE_MILLIS + request.length / BYTES_PER_EXTRA_MILLI);
+            int millis = RESPONSE_MILLIS + request.length / BYTES_PER_EXTRA_MILLI;
+            // A repeated chunk would harm a follower without SnapshotOrder.
+            byte[] response = kind == RaftPortMessages.INSTALL_SNAPSHOT
+                    ? clients.to(address).callOnce(kind, () -> request, millis)
+                    : clients.to(address).call(kind, request, millis);
             if (unreachable.remove(to)) {
                 LOG.info("member answers again: address={}", address);
             }

@@ -31,6 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -91,6 +93,7 @@ final class RaftMember implements AutoCloseable {
     private final VoteFile vote;
     private final long committedAtOpening;
     private final AppendOrder appends = new AppendOrder();
+    private final SnapshotOrder chunks = new SnapshotOrder();
     private final SyncLag syncs = new SyncLag();
     private final ClientId proposer = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
@@ -244,6 +247,10 @@ final class RaftMember implements AutoCloseable {
 
     AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
         return appends.append(server, request);
+    }
+
+    InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        return chunks.install(server.getDivision(group), machine, request);
     }
 
     RaftServer server() {

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -52,6 +53,15 @@ public final class RaftPortServer implements Closeable {
 
     /** Idle connections are closed; an active member sends several requests a second. */
     private static final int IDLE_MILLIS = 60_000;
+
+    /**
+     * A caller sends a change right after an answer on the same connection. One that takes longer than this to arrive
+     * was held up by the network or by a pause, and could overwrite what was written since it failed.
+     */
+    private static final Duration CHANGE_DELAY_MAX = Duration.ofSeconds(4);
+
+    private static final Set<Integer> CHANGES =
+            Set.of(RaftPortMessages.PROPOSE, RaftPortMessages.ADD, RaftPortMessages.REMOVE);
 
     /** Limits authenticated connections. A group has few members, each with a few concurrent requests. */
     private static final int MEMBERS_MAX = 128;
@@ -143,12 +153,17 @@ public final class RaftPortServer implements Closeable {
         try (Socket socket = accepted) {
             RaftPortSocket peer = admit(socket);
             Introduction caller = null;
+            long answeredNanos = System.nanoTime();
             while (peer != null) {
                 RaftPortSocket.Frame request = peer.receive(IDLE_MILLIS);
                 if (request.kind() == RaftPortMessages.INTRODUCE) {
                     caller = RaftPortMessages.introduction(request.content());
                 }
-                peer.send(answer(caller, request));
+                boolean late = CHANGES.contains(request.kind())
+                        && System.nanoTime() - answeredNanos > CHANGE_DELAY_MAX.toNanos();
+                RaftPortSocket.Frame response = late ? refused("the change has arrived too late") : answer(caller, request);
+                answeredNanos = System.nanoTime();
+                peer.send(response);
             }
         } catch (IOException e) {
             LOG.debug("a connection of another member has ended", e);
@@ -201,9 +216,12 @@ public final class RaftPortServer implements Closeable {
             return new RaftPortSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
             Failures.escalate(e);
-            String message = e.getMessage() == null ? e.toString() : e.getMessage();
-            return new RaftPortSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
+            return refused(e.getMessage() == null ? e.toString() : e.getMessage());
         }
+    }
+
+    private static RaftPortSocket.Frame refused(String message) {
+        return new RaftPortSocket.Frame(REFUSED, message.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
