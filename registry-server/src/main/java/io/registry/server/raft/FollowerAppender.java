@@ -194,11 +194,39 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     private @Nullable SnapshotInfo dueSnapshot() {
-        if (!isJoining()) {
-            return shouldInstallSnapshot();
+        SnapshotInfo latest = latestSnapshot();
+        long next = getFollower().getNextIndex();
+        if (latest == null || next > latest.getIndex()) {
+            return null;
         }
-        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
-        return latest != null && getFollower().getNextIndex() <= latest.getIndex() ? latest : null;
+        boolean continues = next == RaftLog.LEAST_VALID_LOG_INDEX || getPrevious(next) != null;
+        return isJoining() || !continues || trusted(next) == null ? latest : null;
+    }
+
+    private @Nullable SnapshotInfo latestSnapshot() {
+        return getServer().getStateMachine().getLatestSnapshot();
+    }
+
+    @Override
+    public @Nullable TermIndex getPrevious(long next) {
+        SnapshotInfo latest = latestSnapshot();
+        if (latest != null && latest.getIndex() == next - 1) {
+            return latest.getTermIndex();
+        }
+        return next == RaftLog.LEAST_VALID_LOG_INDEX ? null : trusted(next - 1);
+    }
+
+    /**
+     * Returns the position of an entry; null if it is purged or may have been abandoned. When Ratis installs a snapshot, it
+     * keeps a segment that reaches beyond it, even one that was never committed. So up to the snapshot only the entries
+     * of its own term are sure. Those of other terms are normally purged, because each term begins a segment.
+     */
+    private @Nullable TermIndex trusted(long index) {
+        SnapshotInfo latest = latestSnapshot();
+        TermIndex position = getRaftLog().getTermIndex(index);
+        return position == null || latest == null || index > latest.getIndex() || position.getTerm() == latest.getTerm()
+                ? position
+                : null;
     }
 
     private List<LogEntryProto> entriesFrom(long first) throws IOException {
@@ -206,9 +234,9 @@ final class FollowerAppender extends LogAppenderBase {
         long end = batchEnd > first ? batchEnd : Long.MAX_VALUE;
         long bytes = 0;
         for (long index = first; index < Math.min(getRaftLog().getNextIndex(), end); index++) {
-            LogEntryProto entry = getRaftLog().get(index);
+            LogEntryProto entry = trusted(index) == null ? null : getRaftLog().get(index);
             if (entry == null) {
-                // Purged meanwhile; the snapshot follows.
+                // The snapshot follows.
                 break;
             }
             bytes += entry.getSerializedSize();
