@@ -27,6 +27,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,7 @@ final class FollowerAppender extends LogAppenderBase {
     private long batchEnd;
 
     private long announcedCommit = RaftLog.INVALID_LOG_INDEX;
+    private volatile boolean installing;
     private int failedSnapshots;
     private Timestamp snapshotNotBefore = Timestamp.currentTime();
 
@@ -91,6 +93,16 @@ final class FollowerAppender extends LogAppenderBase {
     @Override
     public Comparator<Long> getCallIdComparator() {
         return CallId.getComparator();
+    }
+
+    /**
+     * A leader that steps down holds the server's lock while it waits for the result, and each chunk of a snapshot is made
+     * under that lock. It need not wait for a transfer, which sends nothing more.
+     */
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
+        return installing ? CompletableFuture.completedFuture(LifeCycle.State.CLOSING) : stopped;
     }
 
     @Override
@@ -161,7 +173,13 @@ final class FollowerAppender extends LogAppenderBase {
     private long step() throws IOException {
         SnapshotInfo snapshot = failing ? null : dueSnapshot();
         if (snapshot != null && snapshotNotBefore.elapsedTimeMs() >= 0) {
-            install(snapshot);
+            installing = true;
+            try {
+                checkLeading();
+                install(snapshot);
+            } finally {
+                installing = false;
+            }
             return 0;
         }
         long logEnd = getRaftLog().getNextIndex();
@@ -306,7 +324,8 @@ final class FollowerAppender extends LogAppenderBase {
             CompletableFuture<AppendEntriesReplyProto> reply, AppendEntriesRequestProto request) throws IOException {
         // With the same call id, so that neither counts as overtaken.
         AppendEntriesRequestProto heartbeat = request.toBuilder().clearEntries().build();
-        while (isRunning()) {
+        while (true) {
+            checkLeading();
             try {
                 return IOUtils.getFromFuture(
                         reply, () -> "a large entry", TimeDuration.valueOf(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS));
@@ -314,7 +333,6 @@ final class FollowerAppender extends LogAppenderBase {
                 beat(heartbeat);
             }
         }
-        throw new IOException("this member no longer leads");
     }
 
     private void beat(AppendEntriesRequestProto heartbeat) {
@@ -337,8 +355,11 @@ final class FollowerAppender extends LogAppenderBase {
                 .iterator();
         try {
             while (chunks.hasNext()) {
+                InstallSnapshotRequestProto chunk = chunks.next();
+                // Ratis gives a chunk this member's present term, even if another member leads in it.
+                checkLeading();
                 follower.updateLastRpcSendTime(false);
-                InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(chunks.next());
+                InstallSnapshotReplyProto reply = getServerRpc().installSnapshot(chunk);
                 if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
                     throw deposed(reply.getTerm());
                 }
@@ -348,7 +369,7 @@ final class FollowerAppender extends LogAppenderBase {
                 if (reply.getResult() == InstallSnapshotResult.ALREADY_INSTALLED) {
                     break;
                 }
-                if (reply.getResult() != InstallSnapshotResult.SUCCESS || !isRunning()) {
+                if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
                     throw new IOException("snapshot not installed: " + reply.getResult());
                 }
             }
@@ -361,6 +382,12 @@ final class FollowerAppender extends LogAppenderBase {
             chunks.forEachRemaining(unsent -> {});
         }
         follower.setSnapshotIndex(snapshot.getIndex());
+    }
+
+    private void checkLeading() throws IOException {
+        if (!isRunning()) {
+            throw new IOException("this member no longer leads");
+        }
     }
 
     /** Tells Ratis of a follower's later term. It steps down, unless the follower is still joining. */

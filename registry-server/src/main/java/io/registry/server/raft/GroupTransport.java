@@ -148,11 +148,16 @@ final class GroupTransport implements RaftServerRpc {
                 call(request.getServerRequest(), RaftPortMessages.INSTALL_SNAPSHOT, request.toByteArray()));
     }
 
+    /** Reports a failure as a negative reply. If it threw at once, Ratis would never end the transfer, and take no write. */
     @Override
-    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
-            throws IOException {
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
+        try {
         return StartLeaderElectionReplyProto.parseFrom(
                 call(request.getServerRequest(), RaftPortMessages.START_ELECTION, request.toByteArray()));
+        } catch (IOException e) {
+            LOG.debug("the successor was not asked to begin its election", e);
+            return StartLeaderElectionReplyProto.getDefaultInstance();
+        }
     }
 
     private byte[] call(RaftRpcRequestProto header, int kind, byte[] request) throws IOException {
@@ -172,7 +177,7 @@ final class GroupTransport implements RaftServerRpc {
             }
             return response;
         } catch (IOException e) {
-            if (unreachable.add(to)) {
+            if (!Thread.currentThread().isInterrupted() && unreachable.add(to)) {
                 LOG.warn("member does not answer, retrying: address={} cause={}", address, e.getMessage());
             }
             throw e;

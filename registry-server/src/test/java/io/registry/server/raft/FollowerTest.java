@@ -4,26 +4,39 @@ import static io.registry.server.raft.GroupFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.raft.GroupFixture.Node;
+import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SteadyWriter;
+import io.registry.server.testkit.SteadyWriter.Outcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +56,7 @@ class FollowerTest {
     private Node leader;
     private Node other;
     private Node follower;
+    private final List<SteadyWriter> writers = new ArrayList<>();
 
     @BeforeEach
     void start() throws IOException {
@@ -55,7 +69,14 @@ class FollowerTest {
 
     @AfterEach
     void close() {
+        writers.forEach(SteadyWriter::close);
         group.close();
+    }
+
+    private SteadyWriter writeThrough(Node node) {
+        SteadyWriter writer = node.writer();
+        writers.add(writer);
+        return writer;
     }
 
     @Test
@@ -95,6 +116,7 @@ class FollowerTest {
     @Test
     @Tag("long")
     void aFollowerThatHangsIsBehindAndBlocksNoAddition() throws IOException {
+        SteadyWriter writer = writeThrough(leader);
         Node fourth = group.add();
         fourth.launch();
         follower.proxy.silence();
@@ -113,10 +135,83 @@ class FollowerTest {
         Await.until("both writes", SOON, () -> follower.fixture().instances() == 2);
         assertThat(leader.log().leads()).isTrue();
         assertThat(follower.log().membership().members()).hasSize(4);
+        GroupFixture.check(writer, leader, other, follower, fourth);
+    }
+
+    @Test
+    void anAdditionWhoseServerDiesEndsWhileWritesGoOn() throws IOException {
+        SteadyWriter writer = writeThrough(leader);
+        leader.fixture().insist(LogFixture.text("big", 900_000, 1));
+        Node fourth = group.add();
+        fourth.proxy.throttle(100_000);
+        fourth.launch();
+        awaitMemberList(fourth);
+        var adding = CompletableFuture.runAsync(() -> leader.log().changes().add(fourth.member.http()));
+        Await.until("it hears the leader", SOON, () -> fourth.log().membership().leader().isPresent());
+
+        fourth.wipe();
+
+        assertThat(adding).failsWithin(SOON).withThrowableThat().withMessageContaining("has made no progress");
+        fourth.proxy.throttle(Long.MAX_VALUE);
+        fourth.launch();
+        awaitMemberList(fourth);
+        leader.log().changes().add(fourth.member.http());
+        leader.log().changes().remove(follower.member.http());
+        leader.log().handOver();
+        assertThat(leader.log().leads()).isFalse();
+        GroupFixture.check(writer, leader, other, fourth);
+    }
+
+    private static void awaitMemberList(Node node) {
+        Await.until("told the members", SOON, () -> !node.log().membership().members().isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void anAdditionWhoseSnapshotAlwaysFailsEnds() throws IOException {
+        SteadyWriter writer = writeThrough(leader);
+        for (int version = 0; version < 40; version++) {
+            leader.fixture().insist(LogFixture.text("big" + version % 3, 900_000, version));
+        }
+        Await.until("a snapshot", SOON, () -> leader.log().member().machine().getLatestSnapshot() != null);
+        Node fourth = group.add();
+        List<ClusterMember> four = group.nodes().stream().map(node -> node.member).toList();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        RaftPortServer.Handler onlyFirstChunks = (kind, request) -> {
+            if (kind == RaftPortMessages.APPEND) {
+                return AppendEntriesReplyProto.newBuilder()
+                        .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
+                        .build()
+                        .toByteArray();
+            }
+            if (InstallSnapshotRequestProto.parseFrom(request).getSnapshotChunk().getRequestIndex() > 0) {
+                throw new IOException("not this chunk");
+            }
+            return InstallSnapshotReplyProto.newBuilder()
+                    .setResult(InstallSnapshotResult.SUCCESS)
+                    .build()
+                    .toByteArray();
+        };
+        try (RaftPortServer port =
+                new RaftPortServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), onlyFirstChunks, threads)) {
+            port.open(fourth.listen());
+
+            assertThat(threads.submit(() -> {
+                        leader.log().member().reconfigure(four);
+                        return four;
+                    }))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withMessageContaining("has made no progress");
+        } finally {
+            threads.shutdownNow();
+        }
+        GroupFixture.check(writer, leader, other, follower);
     }
 
     @Test
     void aFollowerThatMissedPurgedEntriesIsAskedAtIntervalsAndGetsASnapshot() throws IOException {
+        SteadyWriter writer = writeThrough(leader);
         follower.stop();
         for (int version = 0; version < 40; version++) {
             leader.fixture().insist(LogFixture.text("big", 900_000, version));
@@ -145,7 +240,8 @@ class FollowerTest {
         follower.launch();
         follower.awaitStarted();
 
-        assertThat(follower.fixture().state()).isEqualTo(leader.fixture().state());
+        GroupFixture.check(writer, leader, other, follower);
+        Await.until("the same state", SOON, () -> follower.fixture().state().equals(leader.fixture().state()));
         assertThat(LogFixture.files(follower.data, "snapshot.")).isNotEmpty();
         assertThat(broken).doesNotExist();
     }
@@ -165,6 +261,83 @@ class FollowerTest {
                 .build();
 
         assertThatThrownBy(() -> follower.log().member().append(late)).hasMessageContaining("overtaken");
+    }
+
+    @Test
+    void aFollowerThatGotAChunkTwiceStillStandsForElection() throws IOException {
+        SteadyWriter writer = writeThrough(follower);
+        writer.await(Outcome.ACKNOWLEDGED);
+        long term = division(leader).getInfo().getCurrentTerm();
+        send(chunk(term, 1_000_000, 0));
+        send(chunk(term, 1_000_000, 1));
+
+        assertThatThrownBy(() -> send(chunk(term, 1_000_000, 1))).isInstanceOf(RaftPortClient.Refused.class);
+
+        other.stop();
+        writer.await(Outcome.ACKNOWLEDGED);
+        leader.stop();
+        other.launch();
+        GroupFixture.check(writer, follower, other);
+    }
+
+    @Test
+    void aLateChunkDoesNotBringBackEarlierMembers() throws IOException {
+        follower.fixture().insist(LogFixture.put(1));
+        long term = division(leader).getInfo().getCurrentTerm();
+        var earlier = LogEntryProto.newBuilder()
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
+                        .addPeers(RaftMember.peer(leader.member).getRaftPeerProto()));
+
+        assertThat(send(chunk(term, 1, 0).setLastRaftConfigurationLogEntryProto(earlier)))
+                .isEqualTo(InstallSnapshotResult.ALREADY_INSTALLED);
+        assertThat(follower.log().member().members()).hasSize(3);
+
+        assertThatThrownBy(() -> send(chunk(term - 1, 1_000_000, 0).setLastRaftConfigurationLogEntryProto(earlier)))
+                .hasMessageContaining("term");
+        assertThat(follower.log().member().members()).hasSize(3);
+    }
+
+    /** Returns a chunk of the leader for the follower, which is not the last of its snapshot. */
+    private InstallSnapshotRequestProto.Builder chunk(long term, long snapshotIndex, int number) throws IOException {
+        return InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(division(leader).getId().toByteString())
+                        .setReplyId(division(follower).getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                division(leader).getGroup().getGroupId())))
+                .setLeaderTerm(term)
+                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.newBuilder()
+                        .setRequestId("transfer")
+                        .setRequestIndex(number)
+                        .setTermIndex(TermIndex.valueOf(term, snapshotIndex).toProto()));
+    }
+
+    private InstallSnapshotResult send(InstallSnapshotRequestProto.Builder chunk) throws IOException {
+        try (RaftPortClient client = new RaftPortClient(
+                follower.listen(), GroupFixture.HOSTS, GroupFixture.SECRET, null, GroupFixture.blankNode())) {
+            byte[] reply = client.call(
+                    RaftPortMessages.INSTALL_SNAPSHOT, chunk.build().toByteArray(), (int) SOON.toMillis());
+            return InstallSnapshotReplyProto.parseFrom(reply).getResult();
+        }
+    }
+
+    private static RaftServer.Division division(Node node) throws IOException {
+        RaftServer server = node.log().member().server();
+        return server.getDivision(server.getGroupIds().iterator().next());
+    }
+
+    /** An exception at the wrong moment would leave Ratis in a transfer that never ends. */
+    @Test
+    void aSuccessorThatIsGoneCountsAsOneThatDeclines() throws IOException {
+        follower.stop();
+        var request = StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setReplyId(RaftMember.peer(follower.member).getId().toByteString()))
+                .build();
+
+        var reply = leader.log().member().server().getServerRpc().startLeaderElection(request);
+
+        assertThat(reply.getServerReply().getSuccess()).isFalse();
     }
 
     @Test

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.net.PeerSecret;
 import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortClients;
+import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.raft.port.RaftPortSocket;
+import io.registry.server.testkit.CutProxy;
+import io.registry.server.testkit.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -17,14 +21,18 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +105,50 @@ class RaftPortServerTest {
             }
 
             assertThat(client.refusal()).contains("registry.cluster.secret");
+        }
+    }
+
+    /** Ratis interrupts the threads of a leader that steps down, and answers no request until they have ended. */
+    @Test
+    void anInterruptEndsACall() throws Exception {
+        server.close();
+        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch over = new CountDownLatch(1);
+        RaftPortServer.Handler hanging = (kind, question) -> {
+            asked.countDown();
+            return await(over);
+        };
+        server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), hanging, threads);
+        server.open(address);
+        FutureTask<byte[]> call = new FutureTask<>(() -> ask(SECRET));
+        Thread caller = new Thread(call, "caller");
+        caller.start();
+        assertThat(asked.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+
+        caller.interrupt();
+
+        assertThatThrownBy(call::get).hasCauseInstanceOf(ClosedByInterruptException.class);
+        over.countDown();
+    }
+
+    @Test
+    @Tag("slow")
+    void aChangeThatWasHeldUpOnItsWayIsRefused() throws IOException {
+        try (CutProxy network = CutProxy.publishing(Ports.free(), address);
+                RaftPortClients clients = new RaftPortClients(GroupFixture.HOSTS, SECRET, null, GroupFixture.blankNode())) {
+            RaftPortClient client = clients.to(network.address());
+            Supplier<byte[]> heldUp = () -> {
+                network.delay(Duration.ofSeconds(4));
+                return QUESTION;
+            };
+
+            assertThatThrownBy(() -> client.callOnce(RaftPortMessages.PROPOSE, heldUp, PATIENCE_MILLIS))
+                    .isInstanceOf(RaftPortClient.Refused.class)
+                    .hasMessageContaining("too late");
+
+            network.delay(Duration.ZERO);
+            assertThat(client.callOnce(RaftPortMessages.PROPOSE, () -> QUESTION, PATIENCE_MILLIS))
+                    .isEqualTo(QUESTION);
         }
     }
 

@@ -231,8 +231,7 @@ public final class RaftPortClient implements Closeable {
             throws IOException {
         RaftPortSocket.@Nullable Frame response = null;
         try {
-            socket.send(new RaftPortSocket.Frame(kind, request));
-            response = socket.receive(millis);
+            response = socket.exchange(new RaftPortSocket.Frame(kind, request), millis);
             return response;
         } finally {
             if (response == null) {

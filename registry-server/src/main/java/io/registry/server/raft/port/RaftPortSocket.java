@@ -4,6 +4,7 @@ import io.registry.server.net.FrameMac;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.net.SocketTls.Streams;
+import io.registry.server.raft.port.InterruptibleSocket.Step;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -113,12 +114,14 @@ public final class RaftPortSocket implements Closeable {
         String host = address.getHostString();
         Socket socket = new Socket();
         try {
+            return new InterruptibleSocket(socket).run(() -> {
             socket.connect(address, CONNECT_MILLIS);
             return withTimeout(
                     socket,
                     HANDSHAKE_MILLIS,
                     NO_HANDSHAKE,
                     () -> handshake(socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
+            });
         } catch (SSLException e) {
             socket.close();
             throw isAboutACertificate(e) ? new HandshakeRefused(e.getMessage(), e) : e;
@@ -141,11 +144,6 @@ public final class RaftPortSocket implements Closeable {
                 HANDSHAKE_MILLIS,
                 NO_HANDSHAKE,
                 () -> handshake(socket, tls == null ? Streams.of(socket) : tls.accepted(socket), secret, false));
-    }
-
-    private interface Step<T> {
-
-        T take() throws IOException;
     }
 
     /**
@@ -258,6 +256,14 @@ public final class RaftPortSocket implements Closeable {
         var unused = frame.content().length <= BUFFERED_BYTES_MAX
                 ? write.take()
                 : withTimeout(socket, SEND_MILLIS, "frame not sent", write);
+    }
+
+    /** Sends a request and returns the response. An interrupt ends the wait, and closes the connection. */
+    Frame exchange(Frame request, int millis) throws IOException {
+        return new InterruptibleSocket(socket).run(() -> {
+            send(request);
+            return receive(millis);
+        });
     }
 
     /** {@code millis} is the read timeout. */
