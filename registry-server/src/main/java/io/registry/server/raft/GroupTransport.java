@@ -88,7 +88,10 @@ final class GroupTransport implements RaftServerRpc {
 
     /** Keeps Ratis from looking for a lost majority for another 2 s. */
     void postponeStepDown() {
-        appenders.values().stream().filter(FollowerAppender::isRunning).findAny().ifPresent(FollowerAppender::wakeLeader);
+        appenders.values().stream()
+                .filter(FollowerAppender::isRunning)
+                .findAny()
+                .ifPresent(FollowerAppender::wakeLeader);
     }
 
     /** Sets the file to keep before this member asks for votes. Until then it asks for none. */
@@ -152,8 +155,8 @@ final class GroupTransport implements RaftServerRpc {
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
         try {
-        return StartLeaderElectionReplyProto.parseFrom(
-                call(request.getServerRequest(), RaftPortMessages.START_ELECTION, request.toByteArray()));
+            return StartLeaderElectionReplyProto.parseFrom(
+                    call(request.getServerRequest(), RaftPortMessages.START_ELECTION, request.toByteArray()));
         } catch (IOException e) {
             LOG.debug("the successor was not asked to begin its election", e);
             return StartLeaderElectionReplyProto.getDefaultInstance();

@@ -453,7 +453,8 @@ public final class RaftLog implements PersistentLog {
             NodeId leader = new NodeId(id);
             membership.leads(leader);
             if (group != null) {
-                LOG.info("Raft leader elected: member={}{}", id, leader.equals(membership.self()) ? " (this node)" : "");
+                LOG.info(
+                        "Raft leader elected: member={}{}", id, leader.equals(membership.self()) ? " (this node)" : "");
             }
         }
 

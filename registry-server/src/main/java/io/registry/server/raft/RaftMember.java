@@ -465,18 +465,20 @@ final class RaftMember implements AutoCloseable {
         }
         RaftClientReply reply;
         try {
-        reply = server.setConfiguration(new SetConfigurationRequest(
-                proposer,
-                server.getId(),
-                group,
-                calls.incrementAndGet(),
-                SetConfigurationRequest.Arguments.newBuilder()
-                        .setServersInNewConf(peers)
-                        .build()));
+            reply = server.setConfiguration(new SetConfigurationRequest(
+                    proposer,
+                    server.getId(),
+                    group,
+                    calls.incrementAndGet(),
+                    SetConfigurationRequest.Arguments.newBuilder()
+                            .setServersInNewConf(peers)
+                            .build()));
         } catch (ReconfigurationTimeoutException e) {
-            throw new IOException("membership change failed: the new member has made no progress in catching up, so the"
- + " members are unchanged (expected: a node that keeps running and can store the data; see its"
- + " log)", e);
+            throw new IOException(
+                    "membership change failed: the new member has made no progress in catching up, so the"
+                            + " members are unchanged (expected: a node that keeps running and can store the data; see its"
+                            + " log)",
+                    e);
         }
         if (reply.getException() instanceof NotLeaderException) {
             throw Refusal.unknown();

@@ -35,8 +35,8 @@ final class SnapshotOrder {
             long term = division.getInfo().getCurrentTerm();
             if (request.getLeaderTerm() < term) {
                 // The sender learns of the term from its next heartbeat.
-                throw new IOException(
-                        "term of a snapshot's sender: " + request.getLeaderTerm() + " (expected: at least " + term + ")");
+                throw new IOException("term of a snapshot's sender: " + request.getLeaderTerm()
+                        + " (expected: at least " + term + ")");
             }
             if (!first && !new Chunk(chunk.getRequestId(), chunk.getRequestIndex()).equals(expected)) {
                 throw new IOException(
@@ -44,9 +44,12 @@ final class SnapshotOrder {
             }
             expected = null;
             // A leader that missed the last response offers what is installed already, which needs no room.
-            if (division.getRaftLog().getLastCommittedIndex() >= chunk.getTermIndex().getIndex()) {
+            if (division.getRaftLog().getLastCommittedIndex()
+                    >= chunk.getTermIndex().getIndex()) {
                 return division.getRaftServer()
-                        .installSnapshot(request.toBuilder().clearLastRaftConfigurationLogEntryProto().build());
+                        .installSnapshot(request.toBuilder()
+                                .clearLastRaftConfigurationLogEntryProto()
+                                .build());
             }
             if (first) {
                 machine.beginTransfer(chunk.getTotalSize());

@@ -60,6 +60,9 @@ public final class RaftPortServer implements Closeable {
      */
     private static final Duration CHANGE_DELAY_MAX = Duration.ofSeconds(4);
 
+    /** A large change gets more time for a slow network, up to a minute in all. */
+    private static final int BYTES_PER_EXTRA_MILLI = 300;
+
     private static final Set<Integer> CHANGES =
             Set.of(RaftPortMessages.PROPOSE, RaftPortMessages.ADD, RaftPortMessages.REMOVE);
 
@@ -159,9 +162,11 @@ public final class RaftPortServer implements Closeable {
                 if (request.kind() == RaftPortMessages.INTRODUCE) {
                     caller = RaftPortMessages.introduction(request.content());
                 }
-                boolean late = CHANGES.contains(request.kind())
-                        && System.nanoTime() - answeredNanos > CHANGE_DELAY_MAX.toNanos();
-                RaftPortSocket.Frame response = late ? refused("the change has arrived too late") : answer(caller, request);
+                Duration allowed = CHANGE_DELAY_MAX.plusMillis(request.content().length / BYTES_PER_EXTRA_MILLI);
+                boolean late =
+                        CHANGES.contains(request.kind()) && System.nanoTime() - answeredNanos > allowed.toNanos();
+                RaftPortSocket.Frame response =
+                        late ? refused("the change has arrived too late") : answer(caller, request);
                 answeredNanos = System.nanoTime();
                 peer.send(response);
             }

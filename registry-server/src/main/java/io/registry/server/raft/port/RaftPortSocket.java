@@ -115,12 +115,13 @@ public final class RaftPortSocket implements Closeable {
         Socket socket = new Socket();
         try {
             return new InterruptibleSocket(socket).run(() -> {
-            socket.connect(address, CONNECT_MILLIS);
-            return withTimeout(
-                    socket,
-                    HANDSHAKE_MILLIS,
-                    NO_HANDSHAKE,
-                    () -> handshake(socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
+                socket.connect(address, CONNECT_MILLIS);
+                return withTimeout(
+                        socket,
+                        HANDSHAKE_MILLIS,
+                        NO_HANDSHAKE,
+                        () -> handshake(
+                                socket, tls == null ? Streams.of(socket) : tls.called(socket, host), secret, true));
             });
         } catch (SSLException e) {
             socket.close();
