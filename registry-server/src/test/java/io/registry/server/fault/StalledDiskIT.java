@@ -51,20 +51,20 @@ class StalledDiskIT {
             TestServer leader = cluster.leader();
             List<TestServer> followers = others(cluster, leader);
             try (SteadyWriter writer = SteadyWriter.through(leader)) {
-            StallingDisk.stall(followers.get(0));
-            awaitWrite(leader);
-            int logged = leader.log().length();
+                StallingDisk.stall(followers.get(0));
+                awaitWrite(leader);
+                int logged = leader.log().length();
 
-            StallingDisk.stall(followers.get(1));
+                StallingDisk.stall(followers.get(1));
 
-            assertThat(write(leader).statusCode()).isEqualTo(500);
-            Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(followers.get(1)));
-            writer.await(Outcome.REFUSED);
-            StallingDisk.resume(followers.get(0));
-            writer.checkOn(List.of(leader, followers.get(0)));
-            assertThat(leader.log().substring(logged))
-                    .as("an election would have failed further writes")
-                    .doesNotContain("Raft leader elected");
+                assertThat(write(leader).statusCode()).isEqualTo(500);
+                Await.until("a sync is held", PATIENCE, () -> StallingDisk.holdsASync(followers.get(1)));
+                writer.await(Outcome.REFUSED);
+                StallingDisk.resume(followers.get(0));
+                writer.checkOn(List.of(leader, followers.get(0)));
+                assertThat(leader.log().substring(logged))
+                        .as("an election would have failed further writes")
+                        .doesNotContain("Raft leader elected");
             }
         }
     }

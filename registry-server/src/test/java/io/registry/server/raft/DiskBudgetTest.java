@@ -19,6 +19,7 @@ import io.registry.server.raft.GroupFixture.Node;
 import io.registry.server.raft.disk.DiskBudget;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.SmallDisk;
+import io.registry.server.testkit.SteadyWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -340,11 +341,14 @@ class DiskBudgetTest {
                 Await.until("it waits", SOON, () -> Files.exists(RaftMember.directory(waiting.config())));
             }
 
-            assertThatThrownBy(() -> leader.log().changes().add(small.member.http()))
-                    .hasMessageContaining("NOPROGRESS");
+            try (SteadyWriter writer = leader.writer()) {
+                assertThatThrownBy(() -> leader.log().changes().add(small.member.http()))
+                        .hasMessageContaining("has made no progress");
 
-            leader.log().changes().add(roomy.member.http());
-            roomy.awaitStarted();
+                leader.log().changes().add(roomy.member.http());
+                roomy.awaitStarted();
+                GroupFixture.check(writer, leader, roomy);
+            }
         } finally {
             disks.forEach(SmallDisk::close);
         }

@@ -34,7 +34,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
@@ -147,7 +149,10 @@ class FollowerTest {
         fourth.launch();
         awaitMemberList(fourth);
         var adding = CompletableFuture.runAsync(() -> leader.log().changes().add(fourth.member.http()));
-        Await.until("it hears the leader", SOON, () -> fourth.log().membership().leader().isPresent());
+        Await.until(
+                "it hears the leader",
+                SOON,
+                () -> fourth.log().membership().leader().isPresent());
 
         fourth.wipe();
 
@@ -163,19 +168,20 @@ class FollowerTest {
     }
 
     private static void awaitMemberList(Node node) {
-        Await.until("told the members", SOON, () -> !node.log().membership().members().isEmpty());
+        Await.until(
+                "told the members",
+                SOON,
+                () -> !node.log().membership().members().isEmpty());
     }
 
     @Test
     @Tag("long")
     void anAdditionWhoseSnapshotAlwaysFailsEnds() throws IOException {
         SteadyWriter writer = writeThrough(leader);
-        for (int version = 0; version < 40; version++) {
-            leader.fixture().insist(LogFixture.text("big" + version % 3, 900_000, version));
-        }
-        Await.until("a snapshot", SOON, () -> leader.log().member().machine().getLatestSnapshot() != null);
+        writeASnapshotOfSeveralChunks();
         Node fourth = group.add();
-        List<ClusterMember> four = group.nodes().stream().map(node -> node.member).toList();
+        List<ClusterMember> four =
+                group.nodes().stream().map(node -> node.member).toList();
         ExecutorService threads = Executors.newCachedThreadPool();
         RaftPortServer.Handler onlyFirstChunks = (kind, request) -> {
             if (kind == RaftPortMessages.APPEND) {
@@ -184,7 +190,10 @@ class FollowerTest {
                         .build()
                         .toByteArray();
             }
-            if (InstallSnapshotRequestProto.parseFrom(request).getSnapshotChunk().getRequestIndex() > 0) {
+            if (InstallSnapshotRequestProto.parseFrom(request)
+                            .getSnapshotChunk()
+                            .getRequestIndex()
+                    > 0) {
                 throw new IOException("not this chunk");
             }
             return InstallSnapshotReplyProto.newBuilder()
@@ -206,6 +215,40 @@ class FollowerTest {
         } finally {
             threads.shutdownNow();
         }
+        GroupFixture.check(writer, leader, other, follower);
+    }
+
+    private void writeASnapshotOfSeveralChunks() {
+        for (int version = 0; version < 40; version++) {
+            leader.fixture().insist(LogFixture.text("big" + version % 5, 900_000, version));
+        }
+        Await.until("a snapshot", SOON, () -> leader.log().member().machine().getLatestSnapshot() != null);
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderStepsDownInTheMiddleOfASnapshot() throws IOException {
+        SteadyWriter writer = writeThrough(other);
+        follower.stop();
+        writeASnapshotOfSeveralChunks();
+        follower.proxy.throttle(1_000_000);
+        follower.launch();
+        Path transfers = RaftMember.directory(follower.config()).resolve("tmp");
+        Await.until("a chunk", SOON, () -> LogFixture.bytes(transfers) > 0);
+        RaftServer.Division division = division(leader);
+
+        // Fails if Ratis gives up waiting for the appenders.
+        var reply = division.getRaftServer()
+                .transferLeadership(new TransferLeadershipRequest(
+                        ClientId.randomId(),
+                        division.getId(),
+                        division.getGroup().getGroupId(),
+                        1,
+                        null,
+                        SOON.toMillis()));
+
+        assertThat(reply.isSuccess()).isTrue();
+        follower.proxy.throttle(Long.MAX_VALUE);
         GroupFixture.check(writer, leader, other, follower);
     }
 
@@ -241,7 +284,10 @@ class FollowerTest {
         follower.awaitStarted();
 
         GroupFixture.check(writer, leader, other, follower);
-        Await.until("the same state", SOON, () -> follower.fixture().state().equals(leader.fixture().state()));
+        Await.until(
+                "the same state",
+                SOON,
+                () -> follower.fixture().state().equals(leader.fixture().state()));
         assertThat(LogFixture.files(follower.data, "snapshot.")).isNotEmpty();
         assertThat(broken).doesNotExist();
     }
@@ -315,8 +361,8 @@ class FollowerTest {
     private InstallSnapshotResult send(InstallSnapshotRequestProto.Builder chunk) throws IOException {
         try (RaftPortClient client = new RaftPortClient(
                 follower.listen(), GroupFixture.HOSTS, GroupFixture.SECRET, null, GroupFixture.blankNode())) {
-            byte[] reply = client.call(
-                    RaftPortMessages.INSTALL_SNAPSHOT, chunk.build().toByteArray(), (int) SOON.toMillis());
+            byte[] reply =
+                    client.call(RaftPortMessages.INSTALL_SNAPSHOT, chunk.build().toByteArray(), (int) SOON.toMillis());
             return InstallSnapshotReplyProto.parseFrom(reply).getResult();
         }
     }

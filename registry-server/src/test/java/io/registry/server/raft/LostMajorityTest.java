@@ -41,7 +41,9 @@ class LostMajorityTest {
                 writer.await(Outcome.REFUSED);
                 assertThat(leader.log().leads()).isFalse();
                 RaftServer server = leader.log().member().server();
-                DivisionInfo role = server.getDivision(server.getGroupIds().iterator().next()).getInfo();
+                DivisionInfo role = server.getDivision(
+                                server.getGroupIds().iterator().next())
+                        .getInfo();
                 Await.until("it steps down", SOON, () -> !role.isLeader());
                 assertThat(leader.log().leads()).isFalse();
                 nodes.get(1).launch();
@@ -77,29 +79,29 @@ class LostMajorityTest {
             Node survivor = nodes.get(0);
             Node emptied = nodes.get(1);
             try (SteadyWriter writer = survivor.writer()) {
-            writer.await(Outcome.ACKNOWLEDGED);
-            nodes.get(2).stop();
-            emptied.wipe();
-            emptied.launch();
-            Await.until(
-                    "told the old list",
-                    SOON,
-                    () -> !emptied.log().membership().members().isEmpty());
-            writer.await(Outcome.REFUSED);
-            survivor.stop();
-            force(survivor, "forced");
-            survivor.launch();
-            survivor.awaitStarted();
+                writer.await(Outcome.ACKNOWLEDGED);
+                nodes.get(2).stop();
+                emptied.wipe();
+                emptied.launch();
+                Await.until(
+                        "told the old list",
+                        SOON,
+                        () -> !emptied.log().membership().members().isEmpty());
+                writer.await(Outcome.REFUSED);
+                survivor.stop();
+                force(survivor, "forced");
+                survivor.launch();
+                survivor.awaitStarted();
 
-            Await.until(
-                    "told the new list",
-                    SOON,
-                    () -> emptied.log().membership().members().equals(List.of(survivor.member)));
-            survivor.log().changes().add(emptied.member.http());
+                Await.until(
+                        "told the new list",
+                        SOON,
+                        () -> emptied.log().membership().members().equals(List.of(survivor.member)));
+                survivor.log().changes().add(emptied.member.http());
 
-            emptied.awaitStarted();
-            emptied.fixture().insist(LogFixture.put(1));
-            GroupFixture.check(writer, survivor, emptied);
+                emptied.awaitStarted();
+                emptied.fixture().insist(LogFixture.put(1));
+                GroupFixture.check(writer, survivor, emptied);
             }
         }
     }

@@ -135,7 +135,8 @@ class RaftPortServerTest {
     @Tag("slow")
     void aChangeThatWasHeldUpOnItsWayIsRefused() throws IOException {
         try (CutProxy network = CutProxy.publishing(Ports.free(), address);
-                RaftPortClients clients = new RaftPortClients(GroupFixture.HOSTS, SECRET, null, GroupFixture.blankNode())) {
+                RaftPortClients clients =
+                        new RaftPortClients(GroupFixture.HOSTS, SECRET, null, GroupFixture.blankNode())) {
             RaftPortClient client = clients.to(network.address());
             Supplier<byte[]> heldUp = () -> {
                 network.delay(Duration.ofSeconds(4));

@@ -55,23 +55,25 @@ class ScalingTest {
     void halfOfTheMembersLeaveAtOnceAndReturnOnTheirVolumes() throws IOException {
         scale(3);
         try (SteadyWriter writer = LogFixture.writer(() -> pod(0).fixture())) {
-        scale(6);
-        awaitMembers(6);
-        Path backup = Files.writeString(volumes.resolve("3/backup"), "not the node's");
+            scale(6);
+            awaitMembers(6);
+            Path backup = Files.writeString(volumes.resolve("3/backup"), "not the node's");
 
-        scale(3);
-        awaitMembers(3);
+            scale(3);
+            awaitMembers(3);
 
-        scale(4);
-        awaitMembers(4);
-        assertThat(backup).exists();
+            scale(4);
+            awaitMembers(4);
+            assertThat(backup).exists();
 
-        List<ClusterMember> before = members(0);
-        terminate(3);
-        start(3);
-        awaitMembers(4);
-        assertThat(members(0)).as("after a restart").isEqualTo(before);
-        writer.check(pods.values().stream().<Predicate<String>>map(pod -> pod.fixture()::has).toList());
+            List<ClusterMember> before = members(0);
+            terminate(3);
+            start(3);
+            awaitMembers(4);
+            assertThat(members(0)).as("after a restart").isEqualTo(before);
+            writer.check(pods.values().stream()
+                    .<Predicate<String>>map(pod -> pod.fixture()::has)
+                    .toList());
         }
     }
 

@@ -120,7 +120,8 @@ public final class SteadyWriter implements AutoCloseable {
                         .as("members with the refused " + dataId)
                         .isZero();
             } else if (outcome == Outcome.UNKNOWN) {
-                Await.until(dataId + " everywhere or nowhere", SOON, () -> count(members, dataId) % members.size() == 0);
+                Await.until(
+                        dataId + " everywhere or nowhere", SOON, () -> count(members, dataId) % members.size() == 0);
             }
         });
     }

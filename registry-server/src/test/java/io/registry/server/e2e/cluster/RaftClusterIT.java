@@ -66,7 +66,10 @@ class RaftClusterIT {
 
     @Test
     void withoutAMajorityOnlyPersistentWritesFail() {
-        Await.until("a write is taken", SOON, () -> exchange(cluster.node(0), "elected", 1).statusCode() == 200);
+        Await.until(
+                "a write is taken",
+                SOON,
+                () -> exchange(cluster.node(0), "elected", 1).statusCode() == 200);
         TestServer leader = cluster.leader();
         try (SteadyWriter writer = SteadyWriter.through(leader)) {
             loseAndRegainTheMajority(leader, writer);
@@ -75,7 +78,8 @@ class RaftClusterIT {
     }
 
     private static void loseAndRegainTheMajority(TestServer left, SteadyWriter writer) {
-        List<TestServer> lost = cluster.nodes().stream().filter(node -> !node.equals(left)).toList();
+        List<TestServer> lost =
+                cluster.nodes().stream().filter(node -> !node.equals(left)).toList();
         String entry = "/v1/cs/configs?group=G&dataId=majority";
         left.http().post(entry + "&content=kept").ok();
         register(left, "majority", 1);
@@ -145,21 +149,21 @@ class RaftClusterIT {
     @Test
     void wipedMemberRejoinsAndCountsForTheMajority() {
         try (SteadyWriter writer = SteadyWriter.through(cluster.node(0))) {
-        register(cluster.node(0), "blank", 1);
-        cluster.node(1).kill();
-        cluster.node(1).deleteData();
+            register(cluster.node(0), "blank", 1);
+            cluster.node(1).kill();
+            cluster.node(1).deleteData();
 
-        cluster.node(1).restart();
+            cluster.node(1).restart();
 
-        assertThat(shown(cluster.node(1), "blank")).isEqualTo(1);
-        cluster.node(2).kill();
-        Await.until(
-                "written by a majority with the new member",
-                SOON,
-                () -> exchange(cluster.node(1), "blank", 2).statusCode() == 200);
-        cluster.node(2).restart();
-        assertThat(shown(cluster.node(2), "blank")).isEqualTo(2);
-        writer.checkOn(cluster.nodes());
+            assertThat(shown(cluster.node(1), "blank")).isEqualTo(1);
+            cluster.node(2).kill();
+            Await.until(
+                    "written by a majority with the new member",
+                    SOON,
+                    () -> exchange(cluster.node(1), "blank", 2).statusCode() == 200);
+            cluster.node(2).restart();
+            assertThat(shown(cluster.node(2), "blank")).isEqualTo(2);
+            writer.checkOn(cluster.nodes());
         }
     }
 
