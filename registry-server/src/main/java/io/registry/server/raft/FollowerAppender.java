@@ -171,7 +171,9 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** Sends one request or snapshot if one is due. Otherwise returns the time until the next heartbeat. */
     private long step() throws IOException {
-        SnapshotInfo snapshot = failing ? null : dueSnapshot();
+        // Only once: while there is none, Ratis lists the directory for each call.
+        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+        SnapshotInfo snapshot = failing ? null : dueSnapshot(latest);
         if (snapshot != null && snapshotNotBefore.elapsedTimeMs() >= 0) {
             installing = true;
             try {
@@ -184,9 +186,9 @@ final class FollowerAppender extends LogAppenderBase {
         }
         long logEnd = getRaftLog().getNextIndex();
         long next = getFollower().getNextIndex();
-        TermIndex previous = getPrevious(next);
+        TermIndex previous = previous(next, latest);
         boolean continues = previous != null || next == RaftLog.LEAST_VALID_LOG_INDEX;
-        List<LogEntryProto> entries = !failing && snapshot == null && continues ? entriesFrom(next) : List.of();
+        List<LogEntryProto> entries = !failing && snapshot == null && continues ? entriesFrom(next, latest) : List.of();
         long commit = getRaftLog().getLastCommittedIndex();
         long idleMillis = (commit > announcedCommit ? ANNOUNCE_MILLIS : HEARTBEAT_MILLIS)
                 - getFollower().getLastRpcSendTime().elapsedTimeMs();
@@ -211,27 +213,20 @@ final class FollowerAppender extends LogAppenderBase {
         return getLeaderState().isFollowerBootstrapping(getFollower());
     }
 
-    private @Nullable SnapshotInfo dueSnapshot() {
-        SnapshotInfo latest = latestSnapshot();
+    private @Nullable SnapshotInfo dueSnapshot(@Nullable SnapshotInfo latest) {
         long next = getFollower().getNextIndex();
         if (latest == null || next > latest.getIndex()) {
             return null;
         }
-        boolean continues = next == RaftLog.LEAST_VALID_LOG_INDEX || getPrevious(next) != null;
-        return isJoining() || !continues || trusted(next) == null ? latest : null;
+        boolean continues = next == RaftLog.LEAST_VALID_LOG_INDEX || previous(next, latest) != null;
+        return isJoining() || !continues || trusted(next, latest) == null ? latest : null;
     }
 
-    private @Nullable SnapshotInfo latestSnapshot() {
-        return getServer().getStateMachine().getLatestSnapshot();
-    }
-
-    @Override
-    public @Nullable TermIndex getPrevious(long next) {
-        SnapshotInfo latest = latestSnapshot();
+    private @Nullable TermIndex previous(long next, @Nullable SnapshotInfo latest) {
         if (latest != null && latest.getIndex() == next - 1) {
             return latest.getTermIndex();
         }
-        return next == RaftLog.LEAST_VALID_LOG_INDEX ? null : trusted(next - 1);
+        return next == RaftLog.LEAST_VALID_LOG_INDEX ? null : trusted(next - 1, latest);
     }
 
     /**
@@ -239,20 +234,20 @@ final class FollowerAppender extends LogAppenderBase {
      * keeps a segment that reaches beyond it, even one that was never committed. So up to the snapshot only the entries
      * of its own term are sure. Those of other terms are normally purged, because each term begins a segment.
      */
-    private @Nullable TermIndex trusted(long index) {
-        SnapshotInfo latest = latestSnapshot();
+    private @Nullable TermIndex trusted(long index, @Nullable SnapshotInfo latest) {
         TermIndex position = getRaftLog().getTermIndex(index);
         return position == null || latest == null || index > latest.getIndex() || position.getTerm() == latest.getTerm()
                 ? position
                 : null;
     }
 
-    private List<LogEntryProto> entriesFrom(long first) throws IOException {
+    private List<LogEntryProto> entriesFrom(long first, @Nullable SnapshotInfo latest) throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long end = batchEnd > first ? batchEnd : Long.MAX_VALUE;
         long bytes = 0;
         for (long index = first; index < Math.min(getRaftLog().getNextIndex(), end); index++) {
-            LogEntryProto entry = trusted(index) == null ? null : getRaftLog().get(index);
+            LogEntryProto entry =
+                    trusted(index, latest) == null ? null : getRaftLog().get(index);
             if (entry == null) {
                 // The snapshot follows.
                 break;
