@@ -69,6 +69,7 @@ record NamingPlan(
                 all.resets(),
                 all.memberChanges(),
                 all.changesPerSecond(),
+                0,
                 0);
         return drawn(chance, gentle, true, chance.odds(0.3) ? 0 : SPACED_LOSS * chance.share());
     }
@@ -94,7 +95,8 @@ record NamingPlan(
                 calm.resets(),
                 0,
                 calm.changesPerSecond(),
-                STANDSTILLS);
+                STANDSTILLS,
+                0);
         return new NamingPlan(
                 Math.max(3, gentle.nodes()),
                 gentle.sdks(),

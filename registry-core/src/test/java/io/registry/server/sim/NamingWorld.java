@@ -120,7 +120,7 @@ final class NamingWorld implements Troubled {
     }
 
     /** Delivers or drops a Distro message. */
-    void send(NodeId from, NodeId to, Runnable arrival) {
+    void send(NodeId from, NodeId to, int bytes, Runnable arrival) {
         if (losses.odds(plan.spacedLoss())) {
             long nowMillis = loop.nowMillis();
             Set<NodeId> pair = new TreeSet<>(List.of(from, to));
@@ -130,7 +130,7 @@ final class NamingWorld implements Troubled {
                 return;
             }
         }
-        network.send(from, to, arrival);
+        network.send(from, to, bytes, arrival);
     }
 
     /** Delivers a call or reply. In a gentle plan it may be late but is never lost. */

@@ -14,7 +14,9 @@ import io.registry.server.core.LocalState;
 import io.registry.server.core.balance.BalanceConfig;
 import io.registry.server.core.balance.MemberLoads;
 import io.registry.server.core.balance.Rebalancer;
+import io.registry.distro.sim.MessageSizes;
 import io.registry.server.core.client.ClientData;
+import io.registry.server.core.client.ClientDataPort;
 import io.registry.server.core.client.ClientResets;
 import io.registry.server.core.command.ConnectionOperator;
 import io.registry.server.core.command.InstanceOperator;
@@ -307,7 +309,7 @@ final class NodeProcess {
             loop.post(() -> core.distro().unsendable(peer, message));
             return;
         }
-        world.send(id(), peer, () -> {
+        world.send(id(), peer, MessageSizes.of(message, new ClientDataPort()), () -> {
             NodeProcess there = world.process(peer);
             if (there != null && unreadable != 0) {
                 there.refuse(message, unreadable);

@@ -42,6 +42,10 @@ public final class Anomalies {
         PARTS_CHANGED,
         /** Parts that were sent to other nodes on account of changes. */
         PARTS_SENT,
+        /** The bytes of all messages with changes or buckets. */
+        BYTES_SENT,
+        /** Records that a node has stopped sending to a peer. */
+        QUARANTINED,
         /** Messages sent, of all kinds. */
         MESSAGES
     }
@@ -66,8 +70,11 @@ public final class Anomalies {
         count(Kind.PARTS_CHANGED, parts);
     }
 
-    void sent(DistroMessage<String, Parts> message) {
+    void sent(DistroMessage<String, Parts> message, int bytes) {
         count(Kind.MESSAGES, 1);
+        if (message instanceof DistroMessage.Sync || message instanceof DistroMessage.BucketSync) {
+            count(Kind.BYTES_SENT, bytes);
+        }
         if (message instanceof DistroMessage.Sync<String, Parts> sync) {
             for (RecordUpdate<String, Parts> update : sync.updates()) {
                 count(Kind.PARTS_SENT, parts(update));

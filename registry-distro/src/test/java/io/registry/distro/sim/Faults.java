@@ -2,10 +2,12 @@ package io.registry.distro.sim;
 
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Chance;
+import io.registry.distro.sim.engine.SimNetwork;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** Injects faults at the rates of the world's {@link Mischief}, until it is stopped. */
 public final class Faults {
@@ -55,6 +57,7 @@ public final class Faults {
         repeat("partition", mischief.partitions(), this::partition);
         repeat("cut", mischief.oneWayCuts(), this::cutOneWay);
         repeat("clog", mischief.clogs(), this::clog);
+        repeat("slowdown", mischief.slowdowns(), this::slowDown);
         repeat("pause", mischief.pauses(), this::pause);
         repeat("standstill", mischief.standstills(), this::standStill);
         repeat("jump", mischief.jumps(), this::jump);
@@ -142,6 +145,17 @@ public final class Faults {
 
     private void clog(Chance own) {
         world.network().clog(pickMember(own), pickMember(own), own.between(500, 8_000));
+    }
+
+    /** Digests alone take 2 kB a second of each link. */
+    private void slowDown(Chance own) {
+        NodeId from = pickMember(own);
+        NodeId to = pickMember(own);
+        IntConsumer speed = own.odds(0.5)
+                ? bytes -> world.network().speed(from, to, bytes)
+                : bytes -> world.network().speed(to, bytes);
+        speed.accept(own.between(12_000, 40_000));
+        world.loop().after(own.between(5_000, 60_000), () -> speed.accept(SimNetwork.UNLIMITED));
     }
 
     private void pause(Chance own) {

@@ -24,6 +24,7 @@ import io.registry.distro.sim.engine.Weather;
  * @param changesPerSecond how often some client does something else
  * @param standstills how often a process, or its whole machine, freezes for a second to five minutes, per minute; one
  *     at a time
+ * @param slowdowns how often a link or a node takes only some kilobytes a second for a while, per minute
  */
 public record Mischief(
         double loss,
@@ -42,20 +43,23 @@ public record Mischief(
         double resets,
         double memberChanges,
         double changesPerSecond,
-        double standstills) {
+        double standstills,
+        double slowdowns) {
 
     /** No faults, and no client changes anything. */
-    public static final Mischief NONE = new Mischief(0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final Mischief NONE = new Mischief(0, 0, 5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** As bad as it gets. */
     public static final Mischief EVERYTHING =
-            new Mischief(0.2, 0.1, 2_000, 5_000, 3, 1, 2, 3, 3, 4, 3, 3, 6, 3, 1.5, 200, 1);
+            new Mischief(0.2, 0.1, 2_000, 5_000, 3, 1, 2, 3, 3, 4, 3, 3, 6, 3, 1.5, 200, 1, 4);
 
     /** How often a kind of fault is left out of a run: what one hides, another run shows. */
     private static final double LEFT_OUT = 0.35;
 
     /** Runs in which processes stand still for long are long. */
     private static final double RUNS_WITH_STANDSTILLS = 0.1;
+
+    private static final double RUNS_WITH_SLOWDOWNS = 0.25;
 
     /** Most runs are quiet enough to be quick; in one of so many, clients change as much as they can. */
     private static final double BUSY_RUNS = 0.04;
@@ -80,7 +84,8 @@ public record Mischief(
                 part(chance, most.resets),
                 part(chance, most.memberChanges),
                 chance.odds(BUSY_RUNS) ? chance.between(20, (int) most.changesPerSecond) : 0.2 + 2 * chance.share(),
-                chance.of("standstills").odds(RUNS_WITH_STANDSTILLS) ? most.standstills : 0);
+                chance.of("standstills").odds(RUNS_WITH_STANDSTILLS) ? most.standstills : 0,
+                chance.of("slowdowns").odds(RUNS_WITH_SLOWDOWNS) ? most.slowdowns : 0);
     }
 
     /** Returns the weather of one link, up to the worst. */

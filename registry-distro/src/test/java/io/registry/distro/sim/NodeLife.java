@@ -292,6 +292,11 @@ public final class NodeLife implements DistroListener<String, Parts> {
     }
 
     @Override
+    public void setAside(NodeId peer, ClientId client) {
+        world.anomalies().count(Anomalies.Kind.QUARANTINED);
+    }
+
+    @Override
     public void ready() {
         world.trace().note(id(), "ready", "incarnation " + incarnation, incarnation);
     }
@@ -306,13 +311,14 @@ public final class NodeLife implements DistroListener<String, Parts> {
     }
 
     private void send(NodeId peer, DistroMessage<String, Parts> message) {
-        world.anomalies().sent(message);
+        int bytes = MessageSizes.of(message, new PartsPort());
+        world.anomalies().sent(message, bytes);
         long unreadable = world.flaws().unreadable(message);
         if (unreadable != 0 && world.flaws().isAlsoUnsendable()) {
             after(Duration.ZERO, () -> protocol.unsendable(peer, message));
             return;
         }
-        world.network().send(id(), peer, () -> {
+        world.network().send(id(), peer, bytes, () -> {
             SimNode to = world.node(peer);
             NodeLife there = to == null ? null : to.life();
             if (there != null && unreadable != 0) {

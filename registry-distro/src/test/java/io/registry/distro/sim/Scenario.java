@@ -2,6 +2,7 @@ package io.registry.distro.sim;
 
 import static java.util.Objects.requireNonNull;
 
+import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.testkit.Parts;
@@ -34,7 +35,11 @@ public final class Scenario {
     }
 
     public static Scenario of(Plan plan, Protocols protocols) {
-        Scenario story = new Scenario(new SimWorld(1, plan, protocols));
+        return of(1, plan, protocols);
+    }
+
+    public static Scenario of(long seed, Plan plan, Protocols protocols) {
+        Scenario story = new Scenario(new SimWorld(seed, plan, protocols));
         story.world.startNodes();
         return story.after(10);
     }
@@ -264,6 +269,11 @@ public final class Scenario {
     public Scenario clog(String from, String to, int seconds) {
         world.network().clog(new NodeId(from), new NodeId(to), seconds * 1000L);
         return this;
+    }
+
+    /** Returns whether a node shows the first connection of a client. */
+    public boolean shows(String node, String client) {
+        return life(node).protocol().record(new ClientId(client + "#1")) != null;
     }
 
     /** Returns the names of the clients that a node shows. */
