@@ -52,6 +52,10 @@ final class ChangeLogs<K> {
         }
     }
 
+    boolean has(ClientId client) {
+        return logs.containsKey(client);
+    }
+
     /** Drops a record's log once it no longer covers every change to the record. */
     void drop(ClientId client) {
         logs.remove(client);

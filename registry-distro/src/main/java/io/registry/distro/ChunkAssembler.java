@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reassembles large records from chunks. For each client it buffers only the newest version, with one base.
  *
- * <p><b>Bounds:</b> one incomplete record per client, dropped after {@value #KEPT_MILLIS} ms or when its sender
- * restarts.
+ * <p><b>Bounds:</b> one incomplete record per client, dropped {@value #KEPT_MILLIS} ms after its latest chunk or when
+ * its sender restarts.
  *
  * <p><b>Threading:</b> runs on the loop.
  */
@@ -29,11 +29,10 @@ final class ChunkAssembler<K, D> {
     private static final class Partial<K, D> {
         private final Map<Integer, Chunk<K, D>> byIndex = new TreeMap<>();
         private final Chunk<K, D> first;
-        private final long sinceMillis;
+        private long latestMillis;
 
-        Partial(Chunk<K, D> first, long sinceMillis) {
+        Partial(Chunk<K, D> first) {
             this.first = first;
-            this.sinceMillis = sinceMillis;
         }
     }
 
@@ -55,15 +54,22 @@ final class ChunkAssembler<K, D> {
             if (record != null && record.first.version().isAfter(chunk.version())) {
                 return null;
             }
-            record = new Partial<>(chunk, nowMillis);
+            record = new Partial<>(chunk);
             partials.put(chunk.client(), record);
         }
+        record.latestMillis = nowMillis;
         record.byIndex.put(chunk.index(), chunk);
         if (record.byIndex.size() < chunk.count()) {
             return null;
         }
         partials.remove(chunk.client());
         return record.byIndex.values();
+    }
+
+    /** Whether other chunks of this chunk's record are still missing. */
+    boolean isIncomplete(Chunk<K, D> chunk) {
+        Partial<K, D> record = partials.get(chunk.client());
+        return record != null && isOfTheSame(record.first, chunk);
     }
 
     void drop(NodeId owner) {
@@ -81,7 +87,7 @@ final class ChunkAssembler<K, D> {
     private void dropOld(long nowMillis) {
         Iterator<Partial<K, D>> each = partials.values().iterator();
         while (each.hasNext()) {
-            if (nowMillis - each.next().sinceMillis > KEPT_MILLIS) {
+            if (nowMillis - each.next().latestMillis > KEPT_MILLIS) {
                 each.remove();
             }
         }

@@ -82,7 +82,7 @@ public final class DistroProtocol<K, D> {
         this.store = replica.store();
         Bootstrap bootstrap = new Bootstrap(config, ports.clock());
         this.ownership = new Ownership<>(node, replica, members);
-        this.outbox = new Outbox<>(node, versioning, replica, ownership, guarded);
+        this.outbox = new Outbox<>(node, versioning, replica, members, ownership, guarded);
         this.peers = new Peers<>(node, versioning, replica, members, ownership, outbox, bootstrap, guarded);
         this.departures = new Departures<>(node, replica, peers);
     }

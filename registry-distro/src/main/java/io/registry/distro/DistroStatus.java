@@ -30,11 +30,13 @@ public record DistroStatus(
      * Replication state between this node and one peer.
      *
      * @param waiting the number of changes that the peer has not acknowledged
-     * @param lagMillis the age of the oldest such change, or 0
+     * @param lagMillis the age of the oldest such change, or of the oldest repair that a ready peer waits for, or 0
      * @param differing the number of buckets whose checksum differs from the peer's
      * @param differingMillis the age of the oldest difference, or 0
      * @param loading the number of buckets still to load from the peer
      * @param setAside the number of records quarantined because the peer cannot accept them
+     * @param unansweredMillis how long the peer has acknowledged nothing although a message is in flight, or 0. It stays
+     *     short if the peer is merely slow
      */
     public record Peer(
             Member member,
@@ -43,5 +45,19 @@ public record DistroStatus(
             int differing,
             long differingMillis,
             int loading,
-            int setAside) {}
+            int setAside,
+            long unansweredMillis) {
+
+        /** Creates the state of a peer that has answered nothing since its oldest waiting change. */
+        public Peer(
+                Member member,
+                int waiting,
+                long lagMillis,
+                int differing,
+                long differingMillis,
+                int loading,
+                int setAside) {
+            this(member, waiting, lagMillis, differing, differingMillis, loading, setAside, lagMillis);
+        }
+    }
 }

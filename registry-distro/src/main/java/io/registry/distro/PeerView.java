@@ -6,8 +6,10 @@ import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
+import io.registry.distro.model.Version;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,17 +24,22 @@ import org.jspecify.annotations.Nullable;
 final class PeerView<K, D> {
 
     /** A bucket is requested after this many consecutive mismatches. A single digest may predate a change. */
-    private static final int DIFFERENCES = 2;
+    static final int DIFFERENCES = 2;
+
+    /** A request that is being answered was not lost, so it is repeated this many times later. */
+    private static final int PATIENCE = 5;
 
     private final long retryMillis;
     private final int[] differences = new int[Buckets.COUNT];
     private final long[] differsSince = new long[Buckets.COUNT];
     private final BitSet matching = new BitSet(Buckets.COUNT);
     private final Map<Integer, Arriving> arriving = new TreeMap<>();
-    private final Set<ClientId> awaited = new TreeSet<>();
+    private final Map<ClientId, Awaited> awaited = new TreeMap<>();
+    private Buckets busy = Buckets.NONE;
     private Buckets unloaded;
     private Buckets asked = Buckets.NONE;
     private long askedMillis;
+    private boolean answering;
     private long savedMillis;
 
     /** The peer's hybrid time in its latest digest. */
@@ -40,6 +47,9 @@ final class PeerView<K, D> {
 
     /** A bucket counts as loaded only if the peer has read it at this hybrid time or later. */
     private long loadsAfter;
+
+    /** A record that a bucket has only referred to. */
+    private record Awaited(int bucket, Version version) {}
 
     /** The parts received so far of one snapshot of a bucket. */
     private static final class Arriving {
@@ -63,12 +73,13 @@ final class PeerView<K, D> {
         this.unloaded = toLoad ? Buckets.ALL : Buckets.NONE;
     }
 
-    /** Discards pending requests after the peer restarted or was down. Loaded buckets stay loaded. */
+    /** Discards pending requests after the peer restarted or was down. Buckets that have fully arrived stay loaded. */
     void reset() {
         Arrays.fill(differences, 0);
         Arrays.fill(differsSince, 0);
         matching.clear();
         arriving.clear();
+        awaited.values().forEach(record -> unloaded = unloaded.with(record.bucket()));
         awaited.clear();
         asked = Buckets.NONE;
         loadsAfter = 0;
@@ -87,8 +98,16 @@ final class PeerView<K, D> {
     /** Compares the peer's digest with the local checksums of its records; returns the buckets to request. */
     Buckets compare(Digest<K, D> digest, BucketSums mine, long nowMillis) {
         Buckets ask = unloaded;
+        for (Awaited record : awaited.values()) {
+            // If the peer is not about to send the record, it has lost the request.
+            ask = digest.busy().has(record.bucket()) ? ask : ask.with(record.bucket());
+        }
+        Buckets busyBefore = busy;
+        busy = digest.busy();
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
-            if (digest.busy().has(bucket)) {
+            if (busy.has(bucket)) {
+                // A bucket that keeps changing may never match. What the peer still has to send is its lag.
+                differsSince[bucket] = busyBefore.has(bucket) ? 0 : differsSince[bucket];
                 continue;
             }
             matching.set(bucket, digest.sums().of(bucket) == mine.of(bucket));
@@ -103,7 +122,7 @@ final class PeerView<K, D> {
                 }
             }
         }
-        if (nowMillis - askedMillis >= retryMillis) {
+        if (nowMillis - askedMillis >= (answering ? PATIENCE : 1) * retryMillis) {
             asked = Buckets.NONE;
         }
         for (int bucket = 0; bucket < Buckets.COUNT; bucket++) {
@@ -114,6 +133,7 @@ final class PeerView<K, D> {
         if (!ask.isEmpty()) {
             asked = asked.and(ask);
             askedMillis = nowMillis;
+            answering = false;
         }
         return ask;
     }
@@ -121,8 +141,9 @@ final class PeerView<K, D> {
     /** Marks an empty bucket as received. */
     void empty(int bucket, long asOf, long nowMillis) {
         askedMillis = nowMillis;
+        answering = true;
         arriving.remove(bucket);
-        complete(bucket, asOf);
+        complete(bucket, asOf, Collections.emptySet());
     }
 
     /**
@@ -133,6 +154,7 @@ final class PeerView<K, D> {
     @Nullable
     Set<ClientId> arrived(BucketPart<K, D> part, long nowMillis) {
         askedMillis = nowMillis;
+        answering = true;
         Arriving bucket = arriving.get(part.bucket());
         if (bucket == null || bucket.asOf < part.asOf()) {
             bucket = new Arriving(part.asOf());
@@ -148,7 +170,7 @@ final class PeerView<K, D> {
             return null;
         }
         arriving.remove(part.bucket());
-        complete(part.bucket(), part.asOf());
+        complete(part.bucket(), part.asOf(), bucket.listed);
         return bucket.listed;
     }
 
@@ -157,6 +179,7 @@ final class PeerView<K, D> {
         unloaded = Buckets.ALL;
         asked = Buckets.ALL;
         askedMillis = nowMillis;
+        answering = false;
         return asked;
     }
 
@@ -167,14 +190,15 @@ final class PeerView<K, D> {
     }
 
     /** Delays the end of loading until a referenced record arrives. */
-    void awaits(ClientId client) {
+    void awaits(ClientId client, Version version) {
         if (!unloaded.isEmpty()) {
-            awaited.add(client);
+            awaited.put(client, new Awaited(Buckets.of(client), version));
         }
     }
 
-    void came(ClientId client) {
-        awaited.remove(client);
+    /** Notes that a version of a record has fully arrived, or is not needed. */
+    void came(ClientId client, Version version) {
+        awaited.computeIfPresent(client, (any, record) -> record.version().isAfter(version) ? record : null);
     }
 
     /** Whether all of the peer's records have been received once. */
@@ -214,7 +238,8 @@ final class PeerView<K, D> {
         return longest;
     }
 
-    private void complete(int bucket, long asOf) {
+    private void complete(int bucket, long asOf, Set<ClientId> listed) {
+        awaited.entrySet().removeIf(each -> each.getValue().bucket() == bucket && !listed.contains(each.getKey()));
         asked = asked.without(bucket);
         if (asOf >= loadsAfter) {
             unloaded = unloaded.without(bucket);

@@ -17,6 +17,7 @@ import io.registry.distro.message.DistroMessage.SyncAck;
 import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
+import io.registry.distro.model.BucketSums;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
@@ -25,11 +26,11 @@ import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,7 +240,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         List<NodeId> asked = new ArrayList<>();
         for (Member member : members.snapshots(now())) {
             if (running && member.up() && !buckets.isEmpty()) {
-                ask(member.id(), buckets);
+                ask(member.id(), buckets, null);
                 asked.add(member.id());
             }
         }
@@ -270,7 +271,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     public void resync(Resync<K, D> resync) {
         PeerSync<K, D> sync = outbox.to(resync.sender());
         if (sync != null) {
-            sync.wants(resync.buckets(), resync.orphans() && node.isEnabled(Rule.ORPHANS_TO_LOADING));
+            sync.wants(resync.buckets(), resync.orphans() && node.isEnabled(Rule.ORPHANS_TO_LOADING), resync.held());
         }
     }
 
@@ -280,9 +281,10 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         PeerView<K, D> view = view(from);
         List<RecordRequest> wants = new ArrayList<>();
         sync.empty().forEach(bucket -> {
-            omitted(from, sync.incarnation(), bucket, sync.asOf(), Collections.emptySet());
+            omitted(from, sync.incarnation(), bucket, sync.asOf(), client -> false);
             view.empty(bucket, sync.asOf(), now());
         });
+        Buckets again = Buckets.NONE;
         for (BucketPart<K, D> part : sync.parts()) {
             Map<ClientId, Orphaned> orphans = new TreeMap<>();
             part.orphans().forEach(orphan -> orphans.put(orphan.client(), orphan));
@@ -296,12 +298,28 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                     take(view, from, update, true, wants);
                 }
             }
+            boolean shortened = part.heldSum() != 0;
+            if (shortened
+                    && part.heldSum() != replica.sums(from, sync.incarnation()).of(part.bucket())) {
+                // The records have changed here since the request, so what was left out is not known.
+                again = again.with(part.bucket());
+                continue;
+            }
             Set<ClientId> listed = view.arrived(part, now());
             if (listed != null) {
-                omitted(from, sync.incarnation(), part.bucket(), part.asOf(), listed);
+                // The checksum stands for all of the owner's records here but the orphans.
+                omitted(
+                        from,
+                        sync.incarnation(),
+                        part.bucket(),
+                        part.asOf(),
+                        client -> listed.contains(client) || (shortened && replica.orphan(client) == null));
             }
         }
         acknowledge(from, sync.incarnation(), sync.sequence(), wants);
+        if (!again.isEmpty()) {
+            ask(from, again);
+        }
         checkReady();
     }
 
@@ -336,7 +354,8 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
                     view.differing(),
                     view.differingMillis(now()),
                     view.toLoad(),
-                    sync == null ? 0 : sync.setAside()));
+                    sync == null ? 0 : sync.setAside(),
+                    sync == null ? 0 : sync.unansweredMillis()));
         }
         return snapshots;
     }
@@ -368,19 +387,18 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         if (request != null
                 && update instanceof Reference<K, D> reference
                 && ownership.isOwner(from, reference.owner(), reference.ownerIncarnation())) {
-            view.awaits(update.client());
-        } else if (replica.store().known(update.client()) != null
-                || (update instanceof Reference<K, D> reference && reference.setAside())) {
-            view.came(update.client());
+            view.awaits(update.client(), update.version());
+        } else if (request == null && !receiver.isIncomplete(update)) {
+            view.came(update.client(), update.version());
         }
     }
 
-    private void omitted(NodeId owner, long ofIncarnation, int bucket, long asOf, Set<ClientId> listed) {
+    private void omitted(NodeId owner, long ofIncarnation, int bucket, long asOf, Predicate<ClientId> listed) {
         if (!node.isEnabled(Rule.OMISSION)) {
             return;
         }
         for (DistroRecord<D> record : List.copyOf(replica.store().records(bucket))) {
-            if (record.isOwnedBy(owner, ofIncarnation) && !listed.contains(record.client())) {
+            if (record.isOwnedBy(owner, ofIncarnation) && !listed.test(record.client())) {
                 listener.guard(record.client(), () -> receiver.omitted(record, asOf));
             }
         }
@@ -400,9 +418,13 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     }
 
     private void ask(NodeId peer, Buckets buckets) {
+        ask(peer, buckets, replica.sums(peer, members.incarnation(peer)));
+    }
+
+    private void ask(NodeId peer, Buckets buckets, @Nullable BucketSums held) {
         // This node may have begun to give way when the reply arrives, and would take it for complete.
         boolean orphans = !bootstrap.isReady() || saved.mayGiveWay();
-        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, orphans));
+        node.ports().transport().send(peer, new Resync<>(node.id(), node.incarnation(), buckets, orphans, held));
     }
 
     private void loadSinceDigest(NodeId peer) {

@@ -269,6 +269,11 @@ final class Receiver<K, D> {
                 : null;
     }
 
+    /** Whether an update that has been taken is a chunk of a record that has not fully arrived. */
+    boolean isIncomplete(RecordUpdate<K, D> update) {
+        return update instanceof Chunk<K, D> chunk && chunks.isIncomplete(chunk);
+    }
+
     void dropChunks(NodeId owner) {
         chunks.drop(owner);
     }

@@ -8,12 +8,13 @@ import java.time.Duration;
  * @param digestInterval how often a node sends its digest, which is also its heartbeat. Default 1 s: about 2 KiB/s per
  *     peer, for any number of clients
  * @param memberDownAfter the time without a message after which a peer is down. Default 5 s: five digests
- * @param ackTimeout the wait before a message is resent; doubles per attempt, up to tenfold. Default 1 s, so that a
- *     migrated client's new record can be lost and resent within the old record's grace period
+ * @param ackTimeout the wait before a probe asks whether a message was lost; doubles per probe, up to tenfold. A message
+ *     is about as large as the peer takes in this time. Default 1 s, so that a migrated client's new record can be lost
+ *     and resent within the old record's grace period
  * @param gather the batching window after a message; the first change after an idle period is sent at once. Default 10
  *     ms
  * @param batchMax the maximum number of records, or parts of records, per message. Default 512
- * @param batchBytesMax the approximate maximum message size; larger records are sent in chunks. Default 1 MiB
+ * @param batchBytesMax the approximate maximum message size, for a fast peer; larger records are sent in chunks. Default 1 MiB
  * @param beatExpiry how long a heartbeat client's record survives as an orphan, unless its own delete timeout is
  *     longer, or the lease of an owner that may be frozen. Default 30 s, as for a client that stops sending heartbeats
  * @param loadDeadline the time without progress after which a starting node becomes ready with an incomplete load, and

@@ -25,6 +25,9 @@ final class Updates<K, D> {
     /** Estimated overhead per record: ids, version and framing. */
     private static final int FRAME_BYTES = 160;
 
+    /** The size of a chunk and of a bucket's part, and so of the smallest full message. */
+    private static final int PIECE_BYTES = 32 << 10;
+
     private final DataPort<K, D> port;
     private final ChangeLogs<K> logs;
     private final SyncConfig config;
@@ -38,18 +41,18 @@ final class Updates<K, D> {
     /** Whether a record qualifies for deltas: it has many parts or exceeds one message. */
     boolean isLarge(DistroRecord<D> record) {
         return record.data() != null
-                && (port.size(record.data()) >= config.deltaFrom()
-                        || bytes(record, config.batchBytesMax()) > config.batchBytesMax());
+                && (port.size(record.data()) >= config.deltaFrom() || exceeds(record, config.batchBytesMax()));
     }
 
     /**
      * Returns the updates that replicate a record, at least one.
      *
      * @param held the peer's version, or null if unknown
+     * @param wholeBytesMax the size above which the record is sent in chunks
      */
-    List<RecordUpdate<K, D>> of(DistroRecord<D> record, @Nullable Version held) {
+    List<RecordUpdate<K, D>> of(DistroRecord<D> record, @Nullable Version held, int wholeBytesMax) {
         D data = record.data();
-        if (data == null || !isLarge(record)) {
+        if (data == null) {
             return List.of(new Whole<>(record));
         }
         if (held != null && record.version().isAfter(held)) {
@@ -58,17 +61,15 @@ final class Updates<K, D> {
                 return chunks(record, data, held, keys);
             }
         }
-        int bytes = bytes(record, Integer.MAX_VALUE);
-        return bytes <= config.batchBytesMax()
-                ? List.of(new Whole<>(record))
-                : chunks(record, data, null, port.keys(data));
+        return exceeds(record, wholeBytesMax)
+                ? chunks(record, data, null, port.keys(data))
+                : List.of(new Whole<>(record));
     }
 
-    /** Returns a record's bucket entry: the whole record, or a reference if it is large. */
-    RecordUpdate<K, D> inBucket(DistroRecord<D> record) {
-        return isLarge(record) && bytes(record, config.batchBytesMax() / 4) > config.batchBytesMax() / 4
-                ? reference(record, false)
-                : new Whole<>(record);
+    /** Returns a record's bucket entry: the whole record, or a reference if it is large or exceeds the given size. */
+    RecordUpdate<K, D> inBucket(DistroRecord<D> record, int wholeBytesMax) {
+        int bytesMax = isLarge(record) ? Math.min(wholeBytesMax, config.batchBytesMax() / 4) : wholeBytesMax;
+        return exceeds(record, bytesMax) ? reference(record, false) : new Whole<>(record);
     }
 
     /** Returns a reference to a live record. */
@@ -97,34 +98,42 @@ final class Updates<K, D> {
         return FRAME_BYTES;
     }
 
+    int pieceBytes() {
+        return Math.min(PIECE_BYTES, config.batchBytesMax());
+    }
+
     /**
-     * Splits items into messages, in order. An oversized item gets its own message.
+     * Splits items into pieces, in order, so that messages of any size can be made of them. An oversized item gets its own.
      *
      * @param bytes estimates an item's size
-     * @param frameBytes the estimated overhead per message
+     * @param frameBytes the estimated overhead per piece
      */
-    <T> List<List<T>> messages(Collection<T> all, ToIntFunction<T> bytes, int frameBytes) {
-        List<List<T>> messages = new ArrayList<>();
-        List<T> message = new ArrayList<>();
+    <T> List<List<T>> pieces(Collection<T> all, ToIntFunction<T> bytes, int frameBytes) {
+        List<List<T>> pieces = new ArrayList<>();
+        List<T> piece = new ArrayList<>();
         int size = frameBytes;
         for (T each : all) {
             int more = bytes.applyAsInt(each);
-            if (!message.isEmpty() && !fits(message.size() + 1, size + more)) {
-                messages.add(message);
-                message = new ArrayList<>();
+            if (!piece.isEmpty() && !fits(piece.size() + 1, size + more, pieceBytes())) {
+                pieces.add(piece);
+                piece = new ArrayList<>();
                 size = frameBytes;
             }
-            message.add(each);
+            piece.add(each);
             size += more;
         }
-        if (!message.isEmpty()) {
-            messages.add(message);
+        if (!piece.isEmpty()) {
+            pieces.add(piece);
         }
-        return messages;
+        return pieces;
     }
 
-    boolean fits(int count, int bytes) {
-        return count <= config.batchMax() && bytes <= config.batchBytesMax();
+    boolean fits(int count, int bytes, int bytesMax) {
+        return count <= config.batchMax() && bytes <= bytesMax;
+    }
+
+    private boolean exceeds(DistroRecord<D> record, int bytesMax) {
+        return bytes(record, bytesMax) > bytesMax;
     }
 
     private int bytes(DistroRecord<D> record, int enough) {
@@ -144,7 +153,7 @@ final class Updates<K, D> {
             DistroRecord<D> record, D data, @Nullable Version base, Collection<K> keys) {
         // If only the version changed, send one empty chunk.
         List<List<K>> groups =
-                keys.isEmpty() ? List.of(List.of()) : messages(keys, key -> port.bytes(data, key), FRAME_BYTES);
+                keys.isEmpty() ? List.of(List.of()) : pieces(keys, key -> port.bytes(data, key), FRAME_BYTES);
         List<RecordUpdate<K, D>> chunks = new ArrayList<>();
         for (List<K> part : groups) {
             D puts = port.only(data, part);

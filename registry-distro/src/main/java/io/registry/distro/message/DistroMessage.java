@@ -82,9 +82,19 @@ public sealed interface DistroMessage<K, D> {
      * Requests complete buckets.
      *
      * @param orphans whether to include orphans; set while the sender is loading, or may give way to a peer
+     * @param held the sender's checksums of the receiver's records; null to have those listed in any case
      */
-    record Resync<K, D>(NodeId sender, long incarnation, Buckets buckets, boolean orphans)
-            implements DistroMessage<K, D> {
+    record Resync<K, D>(
+            NodeId sender,
+            long incarnation,
+            Buckets buckets,
+            boolean orphans,
+            @Nullable BucketSums held) implements DistroMessage<K, D> {
+
+        /** Creates a request without checksums. */
+        public Resync(NodeId sender, long incarnation, Buckets buckets, boolean orphans) {
+            this(sender, incarnation, buckets, orphans, null);
+        }
 
         @Override
         public void to(Handler<K, D> handler) {
@@ -122,9 +132,23 @@ public sealed interface DistroMessage<K, D> {
      * @param index zero-based
      * @param count the number of parts, at least 1
      * @param orphans the updates whose records have no live owner
+     * @param heldSum if not 0, the bucket is <i>shortened</i>: the sender's own records have this checksum, and are left
+     *     out because the request had the same
      */
     record BucketPart<K, D>(
-            int bucket, long asOf, int index, int count, List<RecordUpdate<K, D>> updates, List<Orphaned> orphans) {
+            int bucket,
+            long asOf,
+            int index,
+            int count,
+            List<RecordUpdate<K, D>> updates,
+            List<Orphaned> orphans,
+            long heldSum) {
+
+        /** Creates a part of a bucket that is not shortened. */
+        public BucketPart(
+                int bucket, long asOf, int index, int count, List<RecordUpdate<K, D>> updates, List<Orphaned> orphans) {
+            this(bucket, asOf, index, count, updates, orphans, 0);
+        }
 
         public BucketPart {
             updates = List.copyOf(updates);
@@ -152,7 +176,7 @@ public sealed interface DistroMessage<K, D> {
     }
 
     /**
-     * Recent changes.
+     * Recent changes, or requested records. Without updates it is a probe, which asks only for its acknowledgement.
      *
      * @param sequence the number to acknowledge; increases per incarnation and receiver
      */

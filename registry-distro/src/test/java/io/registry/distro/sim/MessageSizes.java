@@ -3,6 +3,7 @@ package io.registry.distro.sim;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.message.DistroMessage.BucketSync;
 import io.registry.distro.message.DistroMessage.Digest;
+import io.registry.distro.message.DistroMessage.Resync;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.message.RecordUpdate.Chunk;
@@ -35,7 +36,8 @@ public final class MessageSizes {
                             .mapToInt(part -> PART_BYTES + of(part.updates(), port))
                             .sum();
         }
-        return message instanceof Digest ? FRAME_BYTES + SUMS_BYTES : FRAME_BYTES;
+        boolean sums = message instanceof Digest || (message instanceof Resync<K, D> resync && resync.held() != null);
+        return sums ? FRAME_BYTES + SUMS_BYTES : FRAME_BYTES;
     }
 
     private static <K, D> int of(List<RecordUpdate<K, D>> updates, DataPort<K, D> port) {

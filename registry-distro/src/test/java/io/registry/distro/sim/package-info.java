@@ -18,6 +18,8 @@
  *       clients that have moved between the other two.
  *   <li>If one of three members is frozen for up to 50 s, every live heartbeat instance stays healthy
  *       ({@code FrozenMemberTest}).
+ *   <li>Slow members get each change about once, stay up, and catch up under an ordinary load ({@code OverloadTest}). A
+ *       member that has paused gets what has changed, and serves nothing before it has that ({@code ReloadTest}).
  * </ul>
  *
  * <p>Beyond what {@code docs/guarantees.md} does not promise to users, these anomalies remain:

@@ -131,7 +131,9 @@ final class DistroCodec {
 
         @Override
         public void resync(Resync<ServiceKey, ClientData> resync) {
+            BucketSums held = resync.held();
             message.setResync(DistroProto.Resync.newBuilder()
+                    .addAllHeld(held == null ? List.of() : Messages.boxed(held.toArray()))
                     .addAllBuckets(Messages.boxed(resync.buckets().words()))
                     .setOrphans(resync.orphans()));
         }
@@ -177,7 +179,8 @@ final class DistroCodec {
     }
 
     private Resync<ServiceKey, ClientData> fromMessage(DistroProto.Resync resync) {
-        return new Resync<>(sender, incarnation, buckets(resync.getBucketsList()), resync.getOrphans());
+        BucketSums held = resync.getHeldCount() == 0 ? null : BucketSums.of(Messages.unboxed(resync.getHeldList()));
+        return new Resync<>(sender, incarnation, buckets(resync.getBucketsList()), resync.getOrphans(), held);
     }
 
     private BucketSync<ServiceKey, ClientData> fromMessage(DistroProto.BucketSync sync) {
@@ -217,7 +220,8 @@ final class DistroCodec {
                 .setBucket(part.bucket())
                 .setAsOf(part.asOf())
                 .setIndex(part.index())
-                .setCount(part.count());
+                .setCount(part.count())
+                .setHeldSum(part.heldSum());
         part.updates().forEach(update -> out.addUpdate(toMessage(update)));
         for (Orphaned orphan : part.orphans()) {
             out.addOrphan(DistroProto.Orphaned.newBuilder()
@@ -236,7 +240,8 @@ final class DistroCodec {
                 part.getUpdateList().stream().map(this::fromMessage).toList(),
                 part.getOrphanList().stream()
                         .map(orphan -> new Orphaned(new ClientId(orphan.getClient()), orphan.getLeftMillis()))
-                        .toList());
+                        .toList(),
+                part.getHeldSum());
     }
 
     private DistroProto.Want toMessage(RecordRequest want) {

@@ -91,6 +91,17 @@ class DistroCodecTest {
         assertThat(decode(encode(digest))).isEqualTo(digest);
     }
 
+    @Test
+    void theChecksumsOfAReloadAreKept() throws MalformedMessageException {
+        BucketSums held = BucketSums.of(new Random(6).longs(Buckets.COUNT).toArray());
+        var request = new DistroMessage.Resync<ServiceKey, ClientData>(SENDER, INCARNATION, Buckets.ALL, true, held);
+        var part = new DistroMessage.BucketPart<ServiceKey, ClientData>(7, 1, 0, 1, List.of(), List.of(), held.of(7));
+        var reply = new DistroMessage.BucketSync<>(SENDER, INCARNATION, 1, 1, Buckets.NONE, List.of(part));
+
+        assertThat(decode(encode(request))).isEqualTo(request);
+        assertThat(decode(encode(reply))).isEqualTo(reply);
+    }
+
     /** An owner of another version may show more of an instance: what it shows is kept, and so is its sum. */
     @Test
     void instanceJsonKeepsItsOwnersBytes() throws MalformedMessageException {
