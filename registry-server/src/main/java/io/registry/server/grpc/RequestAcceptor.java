@@ -24,6 +24,7 @@ import io.registry.server.core.push.MessageLimit;
 import io.registry.server.net.RateLimitedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,9 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
     private static final Logger LOG = LoggerFactory.getLogger(RequestAcceptor.class);
     private static final OutboundEnvelope STARTING =
             Answers.error(PayloadError.NOT_READY, "Server is starting,please try later.");
+
+    /** Less than the 3 s for which clients wait for the response to a server check. */
+    private static final int RELOAD_WAIT_SECONDS = 2;
 
     private final Readiness readiness;
     private final ConnectionManager manager;
@@ -103,8 +107,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         if (type.equals(ServerCheckRequest.TYPE)) {
             counters.countRequest(type);
             connection.proxyEvidence().sentServerCheck = true;
-            boolean unfit = readiness.isBehind() || readiness.staleness().isBehind();
-            return now(unfit ? STARTING : serverCheck(connection));
+            return checkAfterReload(connection, message);
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
             return catchUpWait.then(message, () -> serve(connection, message, compression));
@@ -126,6 +129,21 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         connection.proxyEvidence().sentRequest = true;
         return serve(connection, message, compression, row);
+    }
+
+    /** A starting nacos-client spends all its attempts at once on refusals, so it is not refused for a short reload. */
+    private CompletionStage<OutboundEnvelope> checkAfterReload(Connection connection, Envelope message) {
+        Supplier<CompletionStage<OutboundEnvelope>> check = () -> {
+            boolean unfit = readiness.isBehind() || readiness.staleness().isBehind();
+            return now(unfit ? STARTING : serverCheck(connection));
+        };
+        if (!readiness.isBehind() || readiness.staleness().isBehind()) {
+            return check.get();
+        }
+        return catchUpWait
+                .then(message, check)
+                .toCompletableFuture()
+                .completeOnTimeout(STARTING, RELOAD_WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
     private <R> CompletionStage<OutboundEnvelope> serve(

@@ -8,14 +8,14 @@ import io.grpc.Status;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A call without a network: keeps what is written to it. */
 final class FakeCall extends ServerCall<Envelope, OutboundEnvelope> {
 
-    final List<OutboundEnvelope> sent = new ArrayList<>();
+    final List<OutboundEnvelope> sent = new CopyOnWriteArrayList<>();
     boolean ready = true;
 
     /** Whether there is no memory left for what is sent. */
