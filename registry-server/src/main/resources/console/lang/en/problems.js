@@ -108,6 +108,10 @@ export default {
   'advice.records-differ': 'Under Cluster, compare the affected service and have it repaired.',
   'text.not-acknowledged': '{subject} has not acknowledged the changes of {count} clients.',
   'advice.not-acknowledged': 'Check its load, its log and the network.',
+  'text.far-behind':
+    '{subject} takes changes more slowly than they come, so its lists of ephemeral instances can lack those of the last {seconds} s.',
+  'advice.far-behind':
+    'It catches up when the load falls. Start fewer applications at once, or give the members more CPU, heap or bandwidth. Do not restart it: it would have to load everything.',
   'text.records-set-aside': '{subject} cannot receive the records of {count} clients and serves their old instances.',
   'advice.records-set-aside':
     'Upgrade it, if it is older than the others; the log of the reporting member names the clients.',

@@ -100,6 +100,9 @@ export default {
   'advice.records-differ': '请在“集群”页面比对受影响的服务并修复。',
   'text.not-acknowledged': '{subject} 尚未确认 {count} 个客户端的变更。',
   'advice.not-acknowledged': '请检查其负载、日志和网络。',
+  'text.far-behind': '{subject} 接收变更的速度跟不上，其临时实例列表可能缺少最近 {seconds} 秒的变更。',
+  'advice.far-behind':
+    '负载下降后它会自行追上。请减少同时启动的应用，或为各节点增加 CPU、堆内存或带宽。不要重启它，否则它必须重新加载全部数据。',
   'text.records-set-aside': '{subject} 无法接收 {count} 个客户端的记录，仍在提供它们的旧实例。',
   'advice.records-set-aside': '若其版本较旧，请升级；上报节点的日志中列出了这些客户端。',
   'text.behind-leader':

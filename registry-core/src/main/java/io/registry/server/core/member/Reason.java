@@ -131,6 +131,12 @@ public enum Reason {
             Kind.MEMBER_BEHIND,
             "{subject} has not acknowledged the changes of {count} clients.",
             "Check its load, its log and the network."),
+    FAR_BEHIND(
+            Kind.MEMBER_BEHIND,
+            "{subject} takes changes more slowly than they come, so its lists of ephemeral instances can lack those of"
+                    + " the last {seconds} s.",
+            "It catches up when the load falls. Start fewer applications at once, or give the members more CPU, heap or"
+                    + " bandwidth. Do not restart it: it would have to load everything."),
     RECORDS_SET_ASIDE(
             Kind.RECORDS_SET_ASIDE,
             "{subject} cannot receive the records of {count} clients and serves their old instances.",
