@@ -27,6 +27,9 @@ public final class MemberProblems implements ProblemSource {
     /** Shorter differences are normal: replication repairs them within seconds. */
     private static final Duration DIFFERENCE_MAX = Duration.ofSeconds(30);
 
+    /** A member that keeps up lags by less than a second, and by a few after a lost message or a short pause. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
+
     /** Shorter than a member takes to count as down, so a confirmation from before a crash is too old by then. */
     private static final Duration CONFIRMED_WITHIN = Duration.ofSeconds(3);
 
@@ -89,7 +92,11 @@ public final class MemberProblems implements ProblemSource {
         if (peer.differingMillis() > DIFFERENCE_MAX.toMillis()) {
             found.accept(Reason.RECORDS_DIFFER.warning(address).since(clock.wallMillis() - peer.differingMillis()));
         }
-        if (peer.waiting() > 0 && peer.lagMillis() > DIFFERENCE_MAX.toMillis()) {
+        if (isFarBehind(peer)) {
+            found.accept(Reason.FAR_BEHIND
+                    .warning(address, Map.of("seconds", peer.lagMillis() / 1000))
+                    .since(clock.wallMillis() - peer.lagMillis()));
+        } else if (peer.waiting() > 0 && peer.lagMillis() > DIFFERENCE_MAX.toMillis()) {
             found.accept(Reason.NOT_ACKNOWLEDGED
                     .warning(address, Map.of("count", peer.waiting()))
                     .since(clock.wallMillis() - peer.lagMillis()));
@@ -97,6 +104,13 @@ public final class MemberProblems implements ProblemSource {
         if (peer.setAside() > 0) {
             found.accept(Reason.RECORDS_SET_ASIDE.warning(address, Map.of("count", peer.setAside())));
         }
+    }
+
+    /** Whether a member serves old lists although it acknowledges what it gets. */
+    private static boolean isFarBehind(DistroStatus.Peer peer) {
+        return peer.member().state().isReady()
+                && peer.lagMillis() > LAG_MAX.toMillis()
+                && peer.unansweredMillis() <= LAG_MAX.toMillis();
     }
 
     private void logDivergence(DistroStatus.Peer peer, String address) {
