@@ -43,8 +43,7 @@ final class DubboRun {
             DubboChecks checks = deploy(generation);
             if (generation == options.redeployments) {
                 // Before the queries of the check, since a server may cache its responses.
-                double heap = target.processes().liveHeapBytes(target.timeout());
-                target.report("Dubbo at the end: heap after a collection (MB)", heap / MB);
+                LiveHeap.measure(target).report(target, "Dubbo at the end");
             }
             checks.untilServed(target);
         }

@@ -157,14 +157,14 @@ final class EstateRun {
     }
 
     private void rest() throws InterruptedException {
-        target.letSettle();
+        target.awaitCalm();
         target.show("idle for " + options.idleSeconds + " s");
         Target.Cost idle = target.measure(() -> TimeUnit.SECONDS.sleep(options.idleSeconds));
         double resident = target.processes().residentBytes();
-        double heap = target.processes().liveHeapBytes(target.timeout());
+        LiveHeap heap = LiveHeap.measure(target);
         untilAllAreRight();
         target.report("Idle estate: CPU (ms/s)", idle.cpuSeconds() * 1000 / idle.seconds());
-        target.report("Idle estate: heap after a collection (MB)", heap / MB);
+        heap.report(target, "Idle estate");
         target.report("Idle estate: resident memory (MB)", resident / MB);
     }
 

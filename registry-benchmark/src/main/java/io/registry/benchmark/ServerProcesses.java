@@ -54,6 +54,13 @@ final class ServerProcesses {
                 .isPresent();
     }
 
+    /** Returns each process on its own. */
+    List<ServerProcesses> each() {
+        return processes.stream()
+                .map(process -> new ServerProcesses(List.of(process), notes))
+                .toList();
+    }
+
     List<Long> pids() {
         return processes.stream().map(ProcessHandle::pid).toList();
     }

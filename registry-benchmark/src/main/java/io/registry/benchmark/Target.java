@@ -25,6 +25,9 @@ record Target(
     /** Longer than the pauses in a server's deferred work, such as the push delay of Nacos. */
     private static final int LONG_QUIET_MILLIS = 1000;
 
+    /** For each member. The health checks of 15,000 idle connections take nearly as much. */
+    private static final double CALM_CORES = 0.3;
+
     private static final int POLL_MILLIS = 20;
 
     /** The time and the server's CPU time that something took. */
@@ -80,11 +83,22 @@ record Target(
 
     /** Waits until the server has dealt with the end of an estate, since the next server may share its cores. */
     void letRecover() throws InterruptedException {
+        awaitQuiet(
+                QUIET_CPU_SECONDS * 1000 / QUIET_MILLIS, "an estate had ended, which may have burdened later figures");
+    }
+
+    /** Waits until the members have worked off what a load has left. */
+    void awaitCalm() throws InterruptedException {
+        awaitQuiet(
+                CALM_CORES * processes.each().size(), "every list was right, so its idle CPU may include other work");
+    }
+
+    private void awaitQuiet(double cores, String after) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        double quiet = QUIET_CPU_SECONDS * LONG_QUIET_MILLIS / QUIET_MILLIS;
+        double quiet = cores * LONG_QUIET_MILLIS / 1000;
         while (measure(() -> Thread.sleep(LONG_QUIET_MILLIS)).cpuSeconds() > quiet) {
             if (System.nanoTime() - deadline >= 0) {
-                noteLate("still busy", "an estate had ended, which may have burdened later figures");
+                noteLate("still busy", after);
                 return;
             }
         }

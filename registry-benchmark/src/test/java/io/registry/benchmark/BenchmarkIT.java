@@ -39,7 +39,7 @@ class BenchmarkIT {
             List<String> lines = outcome.out().lines().toList();
             assertThat(lines.get(0)).contains(" cores, JDK ", "12 applications, 24 instances");
             assertThat(lines.subList(4, lines.size() - 6))
-                    .hasSize(51)
+                    .hasSize(52)
                     .allMatch(row -> row.matches(
                             "\\| .+ \\| +\\d[-\\d,. ()]* \\| +" + (row.contains("gRPC") ? "[\\d,.]+" : "-") + " \\|"));
             assertThat(lines).anyMatch(line -> line.startsWith("ours: the warm-up ran out of time in round 1"));
@@ -58,7 +58,7 @@ class BenchmarkIT {
 
             assertThat(outcome.exitCode()).as(outcome.err()).isZero();
             assertThat(outcome.out()).contains("6 processes of 3 applications, 6 interfaces");
-            assertThat(outcome.row("Dubbo")).hasSize(23).allMatch(cell -> cell.matches("\\d[-\\d,. ()]*"));
+            assertThat(outcome.row("Dubbo")).hasSize(24).allMatch(cell -> cell.matches("\\d[-\\d,. ()]*"));
             assertThat(outcome.row("Dubbo's cold start: failed calls")).containsExactly("0");
             assertThat(outcome.row("Dubbo's redeployment: failed calls")).containsExactly("0");
             assertThat(configurationEntries(registry)).contains("\"totalCount\":0");

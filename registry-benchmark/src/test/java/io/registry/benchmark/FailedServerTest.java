@@ -24,7 +24,7 @@ class FailedServerTest {
 
         assertThat(outcome.row(QUERY_ROW)).hasSize(2).startsWith("failed");
         assertThat(outcome.row(QUERY_ROW).get(1)).matches(FIGURE);
-        assertThat(outcome.row("Idle estate")).hasSize(6).noneMatch(cell -> cell.contains("failed"));
+        assertThat(outcome.row("Idle estate")).hasSize(8).noneMatch(cell -> cell.contains("failed"));
         assertThat(outcome.err())
                 .contains("not-faulty: calls, round 2 of 2", " faulty: idle for 1 s")
                 .contains("The benchmark failed. faulty, calls: BatchInstanceRequest was rejected")
@@ -45,6 +45,23 @@ class FailedServerTest {
                 .startsWith("failed")
                 .containsOnlyOnce("failed");
         assertThat(outcome.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void aServerThatRefusesClientsForAWhileAfterItsCollectionIsAwaited() throws IOException {
+        try (FaultyServer server = new FaultyServer(Fault.CONSTANT_LISTS)) {
+            // One check finds the server, ten start the applications, and one connects before the collection.
+            server.respondTo("ServerCheckRequest", request -> {
+                long number = server.count("ServerCheckRequest");
+                return number > 12 && number <= 22 ? REJECTION : "{\"resultCode\":200}";
+            });
+
+            Outcome outcome = Outcome.of("--scenarios memory --warm-up 0 " + ESTATE + server.argument());
+
+            assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+            assertThat(outcome.row("Idle estate: until ready")).hasSize(1).allMatch(cell -> cell.matches(FIGURE));
+        }
     }
 
     @Test

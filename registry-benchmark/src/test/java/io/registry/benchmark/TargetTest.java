@@ -44,6 +44,17 @@ class TargetTest {
         assertThat(table.markdown()).contains("one: still pushing", "one: still busy");
     }
 
+    @Test
+    void theWaitForCalmEndsWithTheWorkAndNoSooner() throws InterruptedException {
+        // Each of the first four readings costs a second, and a look takes two.
+        Target target = target(() -> Math.min(reads.incrementAndGet(), 4), Duration.ofMinutes(5));
+
+        target.awaitCalm();
+
+        assertThat(reads).hasValue(6);
+        assertThat(table.markdown()).doesNotContain("still busy");
+    }
+
     private Target target(LongSupplier cpuSeconds, Duration timeout) {
         ProcessHandle.Info info = fake(
                 ProcessHandle.Info.class,
