@@ -40,6 +40,13 @@ final class RecordQueue<K, D> {
         dropChunks(client);
     }
 
+    /** Removes a client that has been queued since the given time, unless its record has been begun. */
+    void removeIfQueuedSince(ClientId client, long millis) {
+        if (!hasBegun(client)) {
+            waiting.computeIfPresent(client, (any, sinceMillis) -> sinceMillis >= millis ? null : sinceMillis);
+        }
+    }
+
     /** Gives up the rest of a client's record, if it has been begun. */
     void dropChunks(ClientId client) {
         if (hasBegun(client)) {
@@ -52,7 +59,7 @@ final class RecordQueue<K, D> {
     }
 
     int size() {
-        return waiting.size();
+        return waiting.size() + (chunks.isEmpty() ? 0 : 1);
     }
 
     List<ClientId> clients() {

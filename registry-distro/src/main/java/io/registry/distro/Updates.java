@@ -6,6 +6,7 @@ import io.registry.distro.message.RecordUpdate;
 import io.registry.distro.message.RecordUpdate.Chunk;
 import io.registry.distro.message.RecordUpdate.Reference;
 import io.registry.distro.message.RecordUpdate.Whole;
+import io.registry.distro.model.ClientId;
 import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.Version;
 import io.registry.distro.port.DataPort;
@@ -42,6 +43,11 @@ final class Updates<K, D> {
     boolean isLarge(DistroRecord<D> record) {
         return record.data() != null
                 && (port.size(record.data()) >= config.deltaFrom() || exceeds(record, config.batchBytesMax()));
+    }
+
+    /** Whether the latest change of a client's record can travel as a delta. */
+    boolean hasDeltas(ClientId client) {
+        return logs.has(client);
     }
 
     /**

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -78,8 +79,8 @@ class OverloadTest {
 
     /** Heartbeat clients would change their owners after the partition, and those changes would be waiting before it. */
     @ParameterizedTest
-    @EnumSource(names = {"MANY_SMALL", "FEW_LARGE"})
-    void aNewChangeOvertakesALongRepair(Shape shape) {
+    @CsvSource({"MANY_SMALL, 10", "FEW_LARGE, 10", "FEW_LARGE, 60"})
+    void aNewChangeOvertakesALongRepair(Shape shape, int changesPerSecond) {
         Crowd crowd = new Crowd(shape, FIRST);
         Scenario story = crowd.story();
         SimNetwork network = story.world().network();
@@ -89,7 +90,7 @@ class OverloadTest {
         crowd.arriveWithin(ARRIVAL_SECONDS);
         story.after(3 * ARRIVAL_SECONDS).heal();
         slowDown(crowd, Bottleneck.ALL_LINKS, 40);
-        crowd.keepChanging(CHANGES_PER_SECOND);
+        crowd.keepChanging(changesPerSecond);
 
         for (int round = 0; round < 5; round++) {
             assertThat(millisUntilShown(story.after(3), "late" + round)).isLessThan(PROMPT_MILLIS);

@@ -10,6 +10,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.message.DistroMessage.Digest;
+import io.registry.distro.message.DistroMessage.Resync;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientId;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Verification and repair of a service that differs among three members after lost messages. */
@@ -173,10 +175,14 @@ class ServiceRepairTest {
                 .hasMessageContaining("members of the cluster: 1 (expected: at least two");
     }
 
-    /** From now on changes are lost but still acknowledged, and no node learns of the difference. */
+    /** Until a repair is asked for, changes are lost but still acknowledged, and no node learns of the difference. */
     private void loseNews() {
+        AtomicBoolean repairing = new AtomicBoolean();
         trio.onTheWay = message -> {
-            if (message instanceof Sync<ServiceKey, ClientData> sync) {
+            if (message instanceof Resync) {
+                repairing.set(true);
+            }
+            if (message instanceof Sync<ServiceKey, ClientData> sync && !repairing.get()) {
                 return new Sync<>(sync.sender(), sync.incarnation(), sync.sequence(), List.of());
             }
             if (message instanceof Digest<ServiceKey, ClientData> digest) {
