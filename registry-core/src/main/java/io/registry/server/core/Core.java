@@ -103,7 +103,8 @@ public record Core(
                 dependencies.observer());
         FuzzyWatch<ServiceKey> watches =
                 new FuzzyWatch<>(local.loop(), new FuzzyServices(local.services()), pushes, push);
-        ConfigListeners configListeners = new ConfigListeners(local.loop(), pushes, local.store(), push);
+        ConfigListeners configListeners =
+                new ConfigListeners(local.loop(), pushes, local.store(), push, local.clock()::monotonicMillis);
         RegistryLoop loop = local.loop();
         ServiceManager services = local.services();
         PersistentLog log = dependencies.log();

@@ -51,6 +51,8 @@ public final class ConfigBodies {
         private String tag = "";
         private @Nullable String content;
         private @Nullable String md5;
+        private String outcome = "";
+        private String reason = "";
         private String casMd5 = "";
         private Map<String, String> additions = Map.of();
         private boolean listen = true;
@@ -66,6 +68,8 @@ public final class ConfigBodies {
                     case "tag" -> tag = body.string();
                     case "content" -> content = body.content();
                     case "md5" -> md5 = body.stringOrNull();
+                    case "outcome" -> outcome = body.string();
+                    case "reason" -> reason = body.string();
                     case "casMd5" -> casMd5 = body.string();
                     case "additionMap" -> additions = body.strings();
                     case "listen" -> listen = body.bool();
@@ -80,7 +84,7 @@ public final class ConfigBodies {
             if (body.enterArray()) {
                 while (body.nextElement()) {
                     Read each = new Read(body);
-                    all.add(new Known(each.entry(), each.md5));
+                    all.add(new Known(each.entry(), each.md5, each.outcome, each.reason));
                 }
             }
             return all;

@@ -71,6 +71,8 @@ public final class Requests {
             for (ConfigRequest.Known each : listen.entries()) {
                 write(json.beginObject(), each.entry(), "")
                         .fieldIfPresent("md5", each.md5())
+                        .fieldIfPresent("outcome", each.outcome().isEmpty() ? null : each.outcome())
+                        .fieldIfPresent("reason", each.reason().isEmpty() ? null : each.reason())
                         .endObject();
             }
             json.endArray();

@@ -71,8 +71,16 @@ public sealed interface ConfigRequest extends ClientRequest {
      * The client's version of an entry.
      *
      * @param md5 empty if the client has no content; null if it sent no MD5
+     * @param outcome what the application has made of that version, such as {@code rejected}; empty if the client does
+     *     not say. Nacos and its clients know neither this nor the reason
+     * @param reason may be empty
      */
-    record Known(Entry entry, @Nullable String md5) {}
+    record Known(Entry entry, @Nullable String md5, String outcome, String reason) {
+        /** Creates one without an outcome. */
+        public Known(Entry entry, @Nullable String md5) {
+            this(entry, md5, "", "");
+        }
+    }
 
     /** Watches all entries whose names match a pattern; the fields are as in {@link NamingFuzzyWatchRequest}. */
     record Watch(String pattern, Set<String> known, String watchType, boolean initializing) implements ConfigRequest {

@@ -7,6 +7,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.Core;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.GrayRules;
+import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -15,6 +16,10 @@ import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.core.push.ListenerOutcome;
+import io.registry.server.core.push.ListenerOutcome.Refresh;
+import io.registry.server.core.push.ListenerState;
+import io.registry.server.core.push.Rereads;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
 import io.registry.server.http.GrayParams;
@@ -47,11 +52,13 @@ final class ListenerRoutes {
     private static final int LABEL_CHARS_MAX = 1_024;
 
     /**
-     * A listener. An older member sends none of the last four components.
+     * A listener. An older member sends none of the last six components.
      *
      * @param clientIp the address that the client declares, which the rules of gray releases compare; like labels, only on request
      * @param grayName the release whose text is due to it; left out for the plain text
      * @param inferredApplication the only application that registers from its address, if it declares no name
+     * @param state the name of a {@link ListenerState}; only on request
+     * @param reason what the client has said about that state; left out if nothing
      */
     private record Row(
             String ip,
@@ -63,7 +70,34 @@ final class ListenerRoutes {
             @Nullable String clientIp,
             @Nullable String grayName,
             @Nullable Map<String, String> labels,
-            @Nullable String inferredApplication) {
+            @Nullable String inferredApplication,
+            @Nullable String state,
+            @Nullable String reason) {
+
+        String textName() {
+            return Objects.requireNonNullElse(grayName, "");
+        }
+
+        ListenerState knownState() {
+            return current ? ListenerState.of(Objects.requireNonNullElse(state, "")) : ListenerState.BEHIND;
+        }
+
+        /** The outcome of a listener that is behind is that of an earlier text. */
+        Row with(ListenerOutcome outcome) {
+            return new Row(
+                    ip,
+                    application,
+                    protocol,
+                    member,
+                    md5,
+                    current,
+                    clientIp,
+                    grayName,
+                    labels,
+                    inferredApplication,
+                    (current ? outcome.state() : ListenerState.BEHIND).externalName(),
+                    current && !outcome.reason().isEmpty() ? outcome.reason() : null);
+        }
 
         String shownName() {
             return Applications.shown(application, inferredApplication);
@@ -80,7 +114,9 @@ final class ListenerRoutes {
                     UntrustedText.sanitize(claims.address()),
                     grayName,
                     shownLabels(claims),
-                    inferredApplication);
+                    inferredApplication,
+                    state,
+                    reason);
         }
     }
 
@@ -95,7 +131,8 @@ final class ListenerRoutes {
             GrayRule.@Nullable Kind kind,
             @Nullable String expression,
             @Nullable Boolean claims,
-            @Nullable List<Grant> readable) {}
+            @Nullable List<Grant> readable,
+            @Nullable Boolean states) {}
 
     /** The listeners to which one text is due, whatever release is asked for. {@code grayName} is empty for the plain text. */
     private record Share(String grayName, int total, int behind) {
@@ -127,11 +164,33 @@ final class ListenerRoutes {
             int total,
             int behind,
             List<Row> first,
-            @Nullable List<Share> shares) {}
+            @Nullable List<Share> shares,
+            @Nullable List<ListenerOutcomes> outcomes) {
+
+        Stream<Share> allShares() {
+            return shares == null ? Stream.of(new Share("", total, behind)) : shares.stream();
+        }
+
+        /** The listeners of an older member count as received. */
+        Stream<ListenerOutcomes> allOutcomes(Refresh unobserved) {
+            return outcomes != null
+                    ? outcomes.stream()
+                    : allShares()
+                            .flatMap(share -> Stream.of(
+                                    ListenerOutcomes.of(
+                                            share.grayName(), ListenerState.BEHIND, unobserved, share.behind()),
+                                    ListenerOutcomes.of(
+                                            share.grayName(),
+                                            ListenerState.RECEIVED,
+                                            unobserved,
+                                            share.total() - share.behind())));
+        }
+    }
 
     /**
      * {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. {@code shares} is
      * left out unless the entry has a gray release or one is planned, and {@code releases} unless it has one.
+     * {@code outcomes} and {@code olderMembers}, which know no states, come only on request.
      */
     private record Listeners(
             String md5,
@@ -139,15 +198,17 @@ final class ListenerRoutes {
             int behind,
             Page<Row> listeners,
             @Nullable List<Share> shares,
-            @Nullable List<Release> releases) {}
+            @Nullable List<Release> releases,
+            @Nullable List<ListenerOutcomes> outcomes,
+            @Nullable List<String> olderMembers) {}
 
-    private static final Comparator<Row> BEHIND_FIRST = Comparator.comparing(Row::current)
+    private static final Comparator<Row> WORST_FIRST = Comparator.comparing(Row::knownState)
             .thenComparing(Row::shownName)
             .thenComparing(Row::ip)
             .thenComparing(Row::member);
     private static final Map<String, Comparator<Row>> COLUMNS = Map.of(
             "state",
-            Comparator.comparing(Row::current),
+            Comparator.comparing(Row::knownState),
             "application",
             Comparator.comparing(Row::shownName),
             "address",
@@ -163,6 +224,11 @@ final class ListenerRoutes {
 
     private static final Param.Given<Boolean> CLAIMS = Param.bool(
                     "claims", "If true, rows have the clientIp and the labels that the rules of gray releases compare.")
+            .orElse(false);
+    private static final Param.Given<Boolean> STATES = Param.bool(
+                    "states",
+                    "If true, each row has a state, and outcomes counts them for each text. The worst come first: rejected,"
+                            + " retrying (a guess), behind, applying, restart-needed, received, applied.")
             .orElse(false);
 
     private final Core core;
@@ -188,7 +254,8 @@ final class ListenerRoutes {
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
         ConfigTexts texts = texts(key, query);
         Applications names = new Applications(core, query.readable());
-        List<Map.Entry<Row, GrayClient>> found =
+        boolean withStates = Boolean.TRUE.equals(query.states());
+        List<Map.Entry<Row, ConfigListenerView>> found =
                 HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
                         .filter(each -> query.listing()
                                 .search()
@@ -197,27 +264,49 @@ final class ListenerRoutes {
                                         each.application(),
                                         Objects.requireNonNullElse(names.inferred(each), ""),
                                         each.claims().address()))
-                        .map(each ->
-                                Map.entry(row(each, texts, query.md5(), member, names.inferred(each)), each.claims()))
+                        .map(each -> {
+                            Row row = row(each, texts, query.md5(), member, names.inferred(each));
+                            return Map.entry(withStates ? row.with(each.outcome()) : row, each);
+                        })
                         .toList();
-        List<Map.Entry<Row, GrayClient>> rows = found.stream()
+        List<Map.Entry<Row, ConfigListenerView>> rows = found.stream()
                 .filter(each -> query.grayName() == null
                         || query.grayName().equals(each.getKey().grayName()))
-                .sorted(Map.Entry.comparingByKey(query.listing().order(COLUMNS, BEHIND_FIRST)))
+                .sorted(Map.Entry.comparingByKey(query.listing().order(COLUMNS, WORST_FIRST)))
                 .toList();
+        Refresh unobserved = unobserved(texts);
         return new Part(
                 rows.size(),
                 (int) rows.stream().filter(each -> !each.getKey().current()).count(),
                 rows.stream()
                         .limit(depth)
                         .map(each -> Boolean.TRUE.equals(query.claims())
-                                ? each.getKey().with(each.getValue())
+                                ? each.getKey().with(each.getValue().claims())
                                 : each.getKey())
                         .toList(),
                 shares(found.stream()
                         .map(Map.Entry::getKey)
-                        .map(row ->
-                                new Share(Objects.requireNonNullElse(row.grayName(), ""), 1, row.current() ? 0 : 1))));
+                        .map(row -> new Share(row.textName(), 1, row.current() ? 0 : 1))),
+                withStates
+                        ? ListenerOutcomes.summed(found.stream()
+                                .map(each -> ListenerOutcomes.of(
+                                        each.getKey().textName(),
+                                        each.getKey().knownState(),
+                                        each.getValue().protocol() == Origin.Protocol.HTTP
+                                                ? unobserved
+                                                : each.getValue().outcome().refresh(),
+                                        1)))
+                        : null);
+    }
+
+    /** The reads of a long poll's client, and of an older member's, are not known. Only the age of the change is. */
+    private Refresh unobserved(ConfigTexts texts) {
+        long changedMillis = Math.max(
+                texts.gray().changedMillis(),
+                texts.plain() == null ? 0 : texts.plain().changedMillis());
+        return core.local().clock().wallMillis() - changedMillis < Rereads.EVIDENT_AFTER.toMillis()
+                ? Refresh.UNDECIDED
+                : Refresh.QUIET;
     }
 
     private ConfigTexts texts(ConfigKey key, Query query) {
@@ -246,7 +335,9 @@ final class ListenerRoutes {
                 null,
                 rule == null ? null : rule.name(),
                 null,
-                inferred);
+                inferred,
+                null,
+                null);
     }
 
     private static Map<String, String> shownLabels(GrayClient claims) {
@@ -271,7 +362,7 @@ final class ListenerRoutes {
                         "Lists the listeners of an entry, up to row 2,000, and whether each has the newest text that is due to it."
                                 + " With grayName, only those that get that gray release; with a rule too, those that would get it.",
                         routes.limitedAcrossMembers(this::listeners))
-                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, GrayParams.RULE, CLAIMS, LISTING)
+                .params(DATA_ID, GROUP, ServiceNames.NAMESPACE, GrayParams.RULE, CLAIMS, STATES, LISTING)
                 .returns(Listeners.class);
     }
 
@@ -279,7 +370,8 @@ final class ListenerRoutes {
         Params params = call.params();
         ConfigKey key = ConfigNames.key(params.get(ServiceNames.NAMESPACE), params.get(GROUP), params.get(DATA_ID));
         ListQuery listing = params.get(LISTING);
-        Comparator<Row> order = listing.order(COLUMNS, BEHIND_FIRST);
+        Comparator<Row> order = listing.order(COLUMNS, WORST_FIRST);
+        boolean withStates = params.get(STATES);
         GrayRule planned = params.get(GrayParams.RULE).orElse(null);
         ConfigTexts texts = core.local().store().state().texts(key);
         ConfigEntry entry = texts.plain();
@@ -294,10 +386,14 @@ final class ListenerRoutes {
                 planned == null ? null : planned.kind(),
                 planned == null ? null : planned.expression(),
                 params.get(CLAIMS),
-                policy.readable(call.caller())));
+                policy.readable(call.caller()),
+                withStates));
         Collection<Part> all = results.byMember().values();
         Page<Row> page = listing.merged(
-                all.stream().flatMap(part -> part.first().stream()).toList(),
+                all.stream()
+                        .flatMap(part -> part.first().stream())
+                        .map(row -> withStates && row.state() == null ? row.with(ListenerOutcome.RECEIVED) : row)
+                        .toList(),
                 order,
                 all.stream().mapToInt(Part::total).sum());
         return RecordJson.success(
@@ -308,13 +404,20 @@ final class ListenerRoutes {
                         page,
                         texts.gray().isEmpty() && planned == null
                                 ? null
-                                : shares(all.stream()
-                                        .flatMap(part -> part.shares() == null
-                                                ? Stream.of(new Share("", part.total(), part.behind()))
-                                                : part.shares().stream())),
+                                : shares(all.stream().flatMap(Part::allShares)),
                         texts.gray().isEmpty()
                                 ? null
-                                : texts.gray().all().stream().map(Release::of).toList()),
+                                : texts.gray().all().stream().map(Release::of).toList(),
+                        withStates
+                                ? ListenerOutcomes.summed(
+                                        all.stream().flatMap(part -> part.allOutcomes(unobserved(texts))))
+                                : null,
+                        withStates
+                                ? results.byMember().entrySet().stream()
+                                        .filter(each -> each.getValue().outcomes() == null)
+                                        .map(Map.Entry::getKey)
+                                        .toList()
+                                : null),
                 results.unreachable());
     }
 }

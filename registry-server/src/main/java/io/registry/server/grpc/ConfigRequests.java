@@ -26,6 +26,7 @@ import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ConfigListeners.Named;
 import io.registry.server.core.push.FuzzyPattern;
+import io.registry.server.core.push.ListenerOutcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +64,7 @@ public final class ConfigRequests {
     CompletionStage<OutboundEnvelope> query(Caller caller, ConfigRequest.Query query) {
         ConfigKey key = key(query.entry());
         ConfigTexts.Served served = configuration.serve(key, caller.claims(query.tag()));
+        listeners.read(caller.client(), key);
         return CompletableFuture.completedFuture(
                 served == null ? ConfigAnswers.absent() : texts.of(caller, key, served));
     }
@@ -170,7 +172,9 @@ public final class ConfigRequests {
                         caller.application(),
                         Origin.Protocol.GRPC,
                         Objects.requireNonNullElse(each.getValue().md5(), ""),
-                        claims)));
+                        claims,
+                        ListenerOutcome.reported(
+                                each.getValue().outcome(), each.getValue().reason()))));
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)

@@ -12,6 +12,7 @@ import io.registry.server.core.push.PushBatch.Recipient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,8 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except {@link #notifyWhen} and the methods that return a stage.
+ * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read} and the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
@@ -57,6 +60,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     private static final class Listener {
         final Subscribed client;
         final Named named;
+        final Rereads.Entry reads = new Rereads.Entry();
         ConfigListenerView view;
 
         /** Id of the last unacknowledged push, or 0. */
@@ -79,7 +83,8 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     private static final class Subscribed {
         final ClientId id;
-        final Map<ConfigKey, Listener> entries = new LinkedHashMap<>();
+        final Rereads rereads = new Rereads();
+        final Map<ConfigKey, Listener> entries = new ConcurrentHashMap<>();
 
         Subscribed(ClientId id) {
             this.id = id;
@@ -88,7 +93,9 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     private final RegistryLoop loop;
     private final PushService pushes;
-    private final Map<ClientId, Subscribed> clients = new LinkedHashMap<>();
+    private final PersistentStore store;
+    private final LongSupplier monotonicMillis;
+    private final Map<ClientId, Subscribed> clients = new ConcurrentHashMap<>();
     private final Map<ConfigKey, Map<ClientId, Listener>> byKey = new LinkedHashMap<>();
 
     private final FuzzyWatch<ConfigKey> watches;
@@ -96,9 +103,19 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     /** Listeners that wait for this member to catch up. */
     private final Set<Listener> undecided = new LinkedHashSet<>();
 
+    /** Includes all listeners that reject or retry their text, so that no scan has to visit the others. */
+    private final Set<Listener> suspects = new LinkedHashSet<>();
+
     private boolean recheckScheduled;
 
-    public ConfigListeners(RegistryLoop loop, PushService pushes, PersistentStore store, PushConfig config) {
+    public ConfigListeners(
+            RegistryLoop loop,
+            PushService pushes,
+            PersistentStore store,
+            PushConfig config,
+            LongSupplier monotonicMillis) {
+        this.store = store;
+        this.monotonicMillis = monotonicMillis;
         this.watches = new FuzzyWatch<>(loop, new FuzzyConfigs(store), pushes, config);
         this.loop = loop;
         this.pushes = pushes;
@@ -122,6 +139,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             stopAwaiting(known);
             undecided.remove(known);
             known.view = view;
+            noteRejection(known);
             return;
         }
         pushes.reserve(client, known == null ? bytes(named) : 0);
@@ -133,6 +151,46 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         Listener listener = new Listener(of, named, view);
         of.entries.put(named.key(), listener);
         byKey.computeIfAbsent(named.key(), key -> new LinkedHashMap<>()).put(client, listener);
+        noteRejection(listener);
+    }
+
+    private void noteRejection(Listener listener) {
+        if (listener.view.outcome().state() == ListenerState.REJECTED) {
+            suspects.add(listener);
+        }
+    }
+
+    /** Counts a client's read of an entry, if it listens to that. Takes no turn of the loop. */
+    public void read(ClientId client, ConfigKey key) {
+        Subscribed subscribed = clients.get(client);
+        Listener listener = subscribed == null ? null : subscribed.entries.get(key);
+        if (listener != null) {
+            listener.client.rereads.read(listener.reads, monotonicMillis.getAsLong());
+        }
+    }
+
+    private ListenerOutcome outcome(Listener listener) {
+        return listener.view.isInferred()
+                ? listener.client.rereads.outcome(listener.reads, monotonicMillis.getAsLong())
+                : listener.view.outcome();
+    }
+
+    /** Counts the listeners on this member that reject or retry the text that is due to them, by entry and state. */
+    public Map<ConfigKey, Map<ListenerState, Integer>> failures() {
+        long now = monotonicMillis.getAsLong();
+        suspects.removeIf(listener -> listener.view.outcome().state() != ListenerState.REJECTED
+                && !listener.client.rereads.isSuspect(listener.reads, now));
+        Map<ConfigKey, Map<ListenerState, Integer>> failures = new LinkedHashMap<>();
+        for (Listener listener : suspects) {
+            ListenerState state = outcome(listener).state();
+            ConfigKey key = listener.named.key();
+            if (state.isFailure()
+                    && listener.view.md5().equals(store.state().texts(key).md5(listener.view.claims()))) {
+                failures.computeIfAbsent(key, same -> new EnumMap<>(ListenerState.class))
+                        .merge(state, 1, Integer::sum);
+            }
+        }
+        return failures;
     }
 
     private static long bytes(Named named) {
@@ -166,7 +224,9 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
             return new Listing(
                     connected.size() + polling.total(),
                     Stream.concat(
-                                    connected.stream().limit(max).map(listener -> listener.view),
+                                    connected.stream()
+                                            .limit(max)
+                                            .map(listener -> listener.view.with(outcome(listener))),
                                     polling.listeners().stream())
                             .toList());
         });
@@ -253,6 +313,7 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
 
     private void forget(Listener listener) {
         undecided.remove(listener);
+        suspects.remove(listener);
         stopAwaiting(listener);
         ConfigKey key = listener.named.key();
         Map<ClientId, Listener> ofKey = byKey.get(key);
@@ -305,12 +366,20 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
                 recipients.add(new Recipient(pusher, () -> {
                     listener.queued = false;
                     listener.attempts = 0;
+                    noteChange(listener);
                     return send(listener);
                 }));
             }
         }
         if (!recipients.isEmpty()) {
             pushes.queue().add(recipients, true);
+        }
+    }
+
+    private void noteChange(Listener listener) {
+        if (listener.view.isInferred() && pusherOf(listener) != null) {
+            listener.client.rereads.notified(listener.reads, monotonicMillis.getAsLong());
+            suspects.add(listener);
         }
     }
 

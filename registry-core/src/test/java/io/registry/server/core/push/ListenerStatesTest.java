@@ -1,0 +1,249 @@
+package io.registry.server.core.push;
+
+import static io.registry.server.core.push.ListenerState.RECEIVED;
+import static io.registry.server.core.push.ListenerState.REJECTED;
+import static io.registry.server.core.push.ListenerState.RETRYING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.server.core.CoreFixture;
+import io.registry.server.core.UnkeptLog;
+import io.registry.server.core.config.ConfigEvents;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.GrayClient;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.push.ListenerOutcome.Refresh;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the reports and reads of one client say about its listeners, on a virtual clock. It imports three entries. */
+class ListenerStatesTest {
+    private static final ConfigKey A = new ConfigKey("", "G", "a");
+    private static final ConfigKey B = new ConfigKey("", "G", "b");
+    private static final ConfigKey C = new ConfigKey("", "G", "c");
+    private static final List<ConfigKey> ALL = List.of(A, B, C);
+
+    private final CoreFixture core = new CoreFixture();
+    private final ConfigListeners listeners = core.configListeners;
+    private final UnkeptLog log = new UnkeptLog(core.loop, core.store, new ConfigEvents(core.events), () -> true);
+    private final CoreFixture.Receiver client;
+    private String version = "Nacos-Java-Client:v2.5.1";
+    private int texts;
+
+    ListenerStatesTest() {
+        core.start(List.of());
+        client = core.connect("1");
+        ALL.forEach(key -> listen(key, "", ListenerOutcome.RECEIVED));
+    }
+
+    private void listen(ConfigKey key, String md5, ListenerOutcome outcome) {
+        ConfigListenerView view = new ConfigListenerView(
+                "127.0.0.1",
+                "shop",
+                Origin.Protocol.GRPC,
+                md5,
+                new GrayClient("127.0.0.1", Map.of(), version),
+                outcome);
+        listeners
+                .listen(client.client, Map.of(new ConfigListeners.Named(key, ""), view))
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Returns the MD5. */
+    private String publish(ConfigKey key) {
+        String text = "text" + texts++;
+        var unused = log.propose(
+                new ConfigCommand.PutConfig(key, new ConfigEntry(text, text, "text", "", "", 0, 0, 1), null));
+        core.time.advance(Duration.ofMillis(100));
+        return core.store.state().texts(key).md5(new GrayClient("", Map.of(), ""));
+    }
+
+    /** As Spring Cloud Alibaba takes a change: the client fetches each text, and each causes a refresh. */
+    private void change(ConfigKey... keys) {
+        for (ConfigKey key : keys) {
+            listen(key, publish(key), ListenerOutcome.RECEIVED);
+        }
+        for (ConfigKey key : keys) {
+            listeners.read(client.client, key);
+            refresh();
+        }
+    }
+
+    private void refresh() {
+        ALL.forEach(key -> listeners.read(client.client, key));
+    }
+
+    private void refreshEvery(int seconds, int times) {
+        for (int i = 0; i < times; i++) {
+            pass(seconds);
+            refresh();
+        }
+    }
+
+    private void pass(int seconds) {
+        core.time.advance(Duration.ofSeconds(seconds));
+    }
+
+    private ListenerOutcome outcome(ConfigKey key) {
+        return listeners
+                .list(key, 1, (any, max) -> new ConfigListeners.Listing(0, List.of()))
+                .toCompletableFuture()
+                .join()
+                .listeners()
+                .get(0)
+                .outcome();
+    }
+
+    private void assertRetrying(ConfigKey... keys) {
+        assertThat(ALL).filteredOn(key -> outcome(key).state() == RETRYING).containsExactly(keys);
+        assertThat(listeners.failures()).containsOnlyKeys(keys);
+    }
+
+    @Test
+    void fourReadsBlameTheChangedEntryUntilTheyEnd() {
+        change(A);
+        refreshEvery(5, 1);
+        assertRetrying();
+
+        refreshEvery(5, 1);
+        assertRetrying(A);
+        assertThat(outcome(B)).isEqualTo(new ListenerOutcome(RECEIVED, "", Refresh.RETRYING));
+        refreshEvery(5, 100);
+        pass(14);
+        assertRetrying(A);
+
+        pass(1);
+        assertRetrying();
+        assertThat(outcome(A)).isEqualTo(ListenerOutcome.RECEIVED);
+    }
+
+    @Test
+    void aGoodChangeIsUndecidedForTwentySeconds() {
+        change(A);
+        pass(19);
+        assertThat(outcome(A)).isEqualTo(new ListenerOutcome(RECEIVED, "", Refresh.UNDECIDED));
+        pass(1);
+        assertThat(outcome(A)).isEqualTo(ListenerOutcome.RECEIVED);
+    }
+
+    @Test
+    void slowRefreshesForSeveralGoodEntriesAreNoRetries() {
+        ALL.forEach(key -> listen(key, publish(key), ListenerOutcome.RECEIVED));
+        refresh();
+        refreshEvery(4, 3);
+        assertRetrying();
+    }
+
+    @Test
+    void aBurstOfReadsIsNoRetry() {
+        change(A);
+        refreshEvery(0, 20);
+        assertRetrying();
+    }
+
+    @Test
+    void entriesThatChangeTogetherShareTheState() {
+        change(A, B);
+        refreshEvery(5, 2);
+        assertRetrying(A, B);
+    }
+
+    @Test
+    void anEarlierGoodChangeIsNotBlamed() {
+        change(A);
+        pass(6);
+        change(B);
+        refreshEvery(5, 10);
+        assertRetrying(B);
+    }
+
+    @Test
+    void aRetriedEntryStaysBlamedWhenAnotherChanges() {
+        change(A);
+        refreshEvery(5, 10);
+        change(B);
+        assertRetrying(A);
+        refreshEvery(5, 2);
+        assertRetrying(A, B);
+    }
+
+    @Test
+    void aNewTextEndsTheStateAndASecondBadOneSetsItAgain() {
+        change(A);
+        refreshEvery(5, 10);
+        change(A);
+        assertRetrying();
+        refreshEvery(5, 2);
+        assertRetrying(A);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5, 14, 16, 60})
+    void anApplicationThatPollsIsNeverRetrying(int seconds) {
+        refreshEvery(seconds, 4);
+        for (int i = 0; i < 5; i++) {
+            change(A);
+            for (int read = 0; read < 15; read++) {
+                refreshEvery(seconds, 1);
+                assertRetrying();
+            }
+        }
+    }
+
+    @Test
+    void theReadsOfAStartNeitherBlameNorExempt() {
+        refreshEvery(0, 10);
+        assertRetrying();
+        pass(1);
+        change(A);
+        refreshEvery(5, 2);
+        assertRetrying(A);
+    }
+
+    @Test
+    void retriesFromAnEarlierConnectionLeaveTheListenerUndecided() {
+        refreshEvery(5, 20);
+        assertThat(outcome(A)).isEqualTo(new ListenerOutcome(RECEIVED, "", Refresh.UNDECIDED));
+    }
+
+    @Test
+    void anOlderVersionOfOurClientIsNotJudgedByItsReads() {
+        version = "Registry-Java-Client:v1.5.0";
+        change(A);
+        refreshEvery(5, 10);
+        assertRetrying();
+        assertThat(outcome(A)).isEqualTo(ListenerOutcome.RECEIVED);
+    }
+
+    @Test
+    void aRejectionCountsWhileItsTextIsDueAndItsClientIsConnected() {
+        listen(A, publish(A), ListenerOutcome.reported("rejected", "why"));
+        pass(3_600);
+        assertThat(listeners.failures()).isEqualTo(Map.of(A, Map.of(REJECTED, 1)));
+
+        String next = publish(A);
+        assertThat(listeners.failures()).isEmpty();
+        listen(A, next, ListenerOutcome.reported("rejected", "why"));
+        assertThat(listeners.failures()).containsOnlyKeys(A);
+
+        core.operators.connections().gone(client.client, false);
+        core.time.advance(Duration.ZERO);
+        assertThat(listeners.failures()).isEmpty();
+    }
+
+    @Test
+    void aReportIsBoundedAndCannotClaimAStateThatTheServerDecides() {
+        assertThat(ListenerOutcome.reported("rejected", "a\n\u001b".repeat(1_000))
+                        .reason())
+                .hasSize(200)
+                .matches("[a .]+");
+        assertThat(List.of("retrying", "behind", "unknown", ""))
+                .allMatch(name -> ListenerOutcome.reported(name, "why").equals(ListenerOutcome.RECEIVED));
+    }
+}

@@ -1,0 +1,43 @@
+package io.registry.server.console;
+
+import io.registry.server.core.push.ListenerOutcome.Refresh;
+import io.registry.server.core.push.ListenerState;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the listeners of one text have made of it. It travels between members, so the names of its components are fixed.
+ *
+ * @param grayName empty for the plain text
+ * @param states how many listeners have each state; those that none has are left out
+ * @param retryingClients the listeners whose Nacos client probably retries this entry or another one
+ * @param undecidedClients the other listeners of Nacos clients of which that cannot be ruled out yet
+ */
+record ListenerOutcomes(String grayName, Map<String, Integer> states, int retryingClients, int undecidedClients) {
+
+    static ListenerOutcomes of(String grayName, ListenerState state, Refresh refresh, int count) {
+        return new ListenerOutcomes(
+                grayName,
+                count == 0 ? Map.of() : Map.of(state.externalName(), count),
+                refresh == Refresh.RETRYING ? count : 0,
+                refresh == Refresh.UNDECIDED ? count : 0);
+    }
+
+    /** Returns one for each text. */
+    static List<ListenerOutcomes> summed(Stream<ListenerOutcomes> parts) {
+        return List.copyOf(parts.filter(part -> !part.states.isEmpty())
+                .collect(Collectors.toMap(
+                        ListenerOutcomes::grayName, part -> part, ListenerOutcomes::plus, TreeMap::new))
+                .values());
+    }
+
+    private ListenerOutcomes plus(ListenerOutcomes other) {
+        Map<String, Integer> both = new TreeMap<>(states);
+        other.states.forEach((state, count) -> both.merge(state, count, Integer::sum));
+        return new ListenerOutcomes(
+                grayName, both, retryingClients + other.retryingClients, undecidedClients + other.undecidedClients);
+    }
+}
