@@ -3,6 +3,7 @@ package io.registry.api;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.listen.ListenerHandle;
 import io.registry.api.model.Config;
 import io.registry.api.model.ServiceKey;
@@ -141,6 +142,18 @@ public interface ConfigService extends AutoCloseable {
     default void unsubscribe(String dataId, ConfigListener listener) {
         unsubscribe(dataId, ServiceKey.DEFAULT_GROUP, listener);
     }
+
+    /**
+     * Tells the registry what the application has made of a state that a listener of this service was given. Without this
+     * call, a listener that returns has applied the state, and one that throws has rejected it. A listener that hands
+     * its work to another thread reports {@link ConfigOutcome#APPLYING} before it returns, and the result later.
+     *
+     * <p>Needs no server and does not block. Has no effect once the listener has been given another text, or this service
+     * is closed. By default it does nothing.
+     *
+     * @param state as the listener got it
+     */
+    default void reportOutcome(String dataId, String group, Optional<Config> state, ConfigOutcome outcome) {}
 
     /** Returns the state of the connection and of the subscriptions, which count entries here. Does not block. */
     ClientStatus status();

@@ -6,6 +6,7 @@ import io.registry.api.ConfigService;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.model.Config;
 import io.registry.client.cache.ConfigVersion;
 import io.registry.client.config.ConfigWrites;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -162,6 +164,14 @@ final class DefaultConfigService implements ConfigService {
             core.configs().unsubscribe(this, key, listener);
             return CompletableFuture.completedFuture(null);
         }));
+    }
+
+    @Override
+    public void reportOutcome(String dataId, String group, Optional<Config> state, ConfigOutcome outcome) {
+        Entry key = key(dataId, group);
+        String md5 = state.map(Config::md5).orElse("");
+        Objects.requireNonNull(outcome.state(), "state of the outcome");
+        core.loop().execute(() -> core.configs().report(this, key, md5, outcome));
     }
 
     @Override

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Receives the states of a configuration entry. Keep a reference: unsubscribing requires the same object.
  *
  * <p><b>Threading</b>: calls for one subscription are sequential; those for different subscriptions may overlap. A
- * listener that blocks delays only itself. An exception is logged without its message, which may quote the text.
+ * listener that blocks delays only itself. An exception is logged without its message, which may quote the text. The
+ * registry learns its class, and shows the listener as having rejected the text.
  */
 @FunctionalInterface
 public interface ConfigListener {

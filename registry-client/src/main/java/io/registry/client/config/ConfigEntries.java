@@ -4,6 +4,7 @@ import io.registry.api.ClientStatus;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.model.Config;
 import io.registry.client.cache.ConfigFiles;
 import io.registry.client.cache.ConfigVersion;
@@ -22,6 +23,7 @@ import io.registry.client.runtime.Startup;
 import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.ServerAnswer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +125,8 @@ public final class ConfigEntries {
         Tracked entry = track(key);
         boolean added = entry.subscriptions.stream().noneMatch(each -> each.is(owner, listener));
         if (added) {
-            entry.subscriptions.add(new ConfigSubscription(owner, entry.read.subject(), listener, executor, threads));
+            entry.subscriptions.add(new ConfigSubscription(
+                    owner, entry.read.subject(), listener, executor, threads, loop::execute, entry::sendOutcome));
         }
         if (listens.contains(key)) {
             entry.notifyListeners();
@@ -173,6 +176,14 @@ public final class ConfigEntries {
     public void unsubscribeAll(Object owner) {
         for (Tracked entry : entries.values()) {
             entry.subscriptions.stream().filter(each -> each.isOf(owner)).forEach(entry::remove);
+        }
+    }
+
+    /** Takes an application's word on a text that its listeners were given. */
+    public void report(Object owner, Entry key, String md5, ConfigOutcome outcome) {
+        Tracked entry = entries.get(key);
+        if (entry != null) {
+            entry.subscriptions.stream().filter(each -> each.isOf(owner)).forEach(each -> each.report(md5, outcome));
         }
     }
 
@@ -389,8 +400,22 @@ public final class ConfigEntries {
             redo.changedInBackground(read);
         }
 
+        /** Returns the worst that a listener has made of the present text. */
+        private ConfigOutcome outcome() {
+            return subscriptions.stream()
+                    .map(each -> each.outcome(md5()))
+                    .min(Comparator.comparing(ConfigOutcome::state))
+                    .orElse(ConfigOutcome.APPLIED);
+        }
+
+        private void sendOutcome() {
+            if (!subscriptions.isEmpty() && listens.differs(key, md5(), outcome())) {
+                listen();
+            }
+        }
+
         private void listen() {
-            listens.put(key, md5());
+            listens.put(key, md5(), outcome());
             redo.add(listens, listens);
             redo.changedInBackground(listens);
         }
@@ -409,6 +434,7 @@ public final class ConfigEntries {
             if (subscriptions.isEmpty() && listens.remove(key)) {
                 redo.changedInBackground(listens);
             }
+            sendOutcome();
         }
 
         /** Completes a read from memory; returns false if the entry's state is unknown. */

@@ -1,5 +1,6 @@
 package io.registry.client.redo;
 
+import io.registry.api.listen.ConfigOutcome;
 import io.registry.client.grpc.GrpcConnection;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.ServerDecoder;
@@ -12,6 +13,7 @@ import io.registry.proto.payload.ServerAnswer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,19 +22,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All configuration subscriptions of a connection, sent in batches. Each carries the MD5 of the client's text, and the
- * server answers with those that differ, so sending one again repairs any missed change.
+ * server answers with those that differ, so sending one again repairs any missed change. Each also carries
+ * what the listeners have made of that text.
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #isAcknowledged(Entry, GrpcConnection)}.
  */
 public final class ConfigListenEntry extends ConfigRedoEntry {
 
-    /** A third of what nacos-client sends; with the longest names, less than 1 MB. */
+    /** A third of what nacos-client sends; with the longest names and reasons, less than 2 MB. */
     private static final int BATCH_MAX = 1_000;
 
     private final BiConsumer<GrpcConnection, Entry> onStale;
 
-    /** The MD5 of each subscribed entry. */
-    private final Map<Entry, String> subscribed = new LinkedHashMap<>();
+    /** What the server is to know of each subscribed entry. */
+    private final Map<Entry, ConfigRequest.Known> subscribed = new LinkedHashMap<>();
 
     private final Map<Entry, GrpcConnection> acknowledgedKeys = new ConcurrentHashMap<>();
     private final Set<Entry> toListen = new LinkedHashSet<>();
@@ -58,9 +61,19 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
     }
 
     /** Subscribes to an entry, or has it compared again. */
-    public void put(Entry key, String md5) {
-        subscribed.put(key, md5);
+    public void put(Entry key, String md5, ConfigOutcome outcome) {
+        subscribed.put(key, known(key, md5, outcome));
         enqueue(key);
+    }
+
+    /** Returns whether an entry is subscribed, but with another MD5 or outcome. */
+    public boolean differs(Entry key, String md5, ConfigOutcome outcome) {
+        return contains(key) && !known(key, md5, outcome).equals(subscribed.get(key));
+    }
+
+    private static ConfigRequest.Known known(Entry key, String md5, ConfigOutcome outcome) {
+        String state = outcome.state().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return new ConfigRequest.Known(key, md5, state, outcome.reason());
     }
 
     /** Unsubscribes; returns whether that is a change. */
@@ -118,7 +131,7 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
         return new ConfigRequest.Listen(
                 batchListens,
                 batch.stream()
-                        .map(key -> new ConfigRequest.Known(key, subscribed.getOrDefault(key, "")))
+                        .map(key -> subscribed.getOrDefault(key, new ConfigRequest.Known(key, "")))
                         .toList());
     }
 

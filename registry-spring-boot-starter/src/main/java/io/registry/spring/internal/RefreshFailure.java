@@ -1,5 +1,6 @@
 package io.registry.spring.internal;
 
+import io.registry.api.listen.ConfigOutcome;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -19,8 +20,13 @@ import org.springframework.validation.FieldError;
  *
  * @param detail never quotes a text
  * @param passing whether the cause may go away without a change of any entry
+ * @param names all that the registry learns beside the reason: an exception's class, beans, properties or a line
  */
-public record RefreshFailure(Reason reason, String detail, boolean passing) {
+public record RefreshFailure(Reason reason, String detail, boolean passing, String names) {
+
+    public RefreshFailure(Reason reason, String detail, boolean passing) {
+        this(reason, detail, passing, "");
+    }
 
     public enum Reason {
         /** The text cannot be parsed. */
@@ -63,25 +69,27 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
 
     /** The messages of binding and conversion quote values, so this keeps only names. */
     public static RefreshFailure rejected(Throwable failure, boolean mayPass) {
-        StringBuilder detail = new StringBuilder(
-                NestedExceptionUtils.getMostSpecificCause(failure).getClass().getName());
+        Class<?> type = NestedExceptionUtils.getMostSpecificCause(failure).getClass();
+        StringBuilder names = new StringBuilder();
+        StringBuilder messages = new StringBuilder();
         boolean badValue = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException binding) {
-                detail.append(" property=").append(binding.getName());
+                names.append(" property=").append(binding.getName());
             } else if (cause instanceof BindValidationException invalid) {
                 invalid.getValidationErrors().getAllErrors().stream()
                         .flatMap(error ->
                                 error instanceof FieldError field ? Stream.of(field.getField()) : Stream.empty())
                         .sorted()
                         .distinct()
-                        .forEach(field -> detail.append(" field=").append(field));
+                        .forEach(field -> names.append(" field=").append(field));
             } else if (cause instanceof BeanCreationException creation && creation.getBeanName() != null) {
-                detail.append(" bean=").append(creation.getBeanName());
-            } else if (cause instanceof MalformedEntryException
-                    || cause instanceof Placeholders.LimitException
-                    || cause instanceof ConfigDataNotFoundException) {
-                detail.append(' ').append(cause.getMessage());
+                names.append(" bean=").append(creation.getBeanName());
+            } else if (cause instanceof ConfigDataNotFoundException) {
+                // Its message quotes the location.
+                names.append(" property=spring.config.import");
+            } else if (cause instanceof MalformedEntryException || cause instanceof Placeholders.LimitException) {
+                messages.append(' ').append(cause.getMessage());
             }
             badValue |= cause instanceof BindException
                     || cause instanceof Placeholders.LimitException
@@ -91,11 +99,17 @@ public record RefreshFailure(Reason reason, String detail, boolean passing) {
         boolean passing = mayPass && !badValue;
         if (failure instanceof Rejection rejection) {
             passing &= rejection.mayPass;
-            if (detail.indexOf(" property=") < 0) {
-                rejection.properties.forEach(name -> detail.append(" property=").append(name));
+            if (names.indexOf(" property=") < 0) {
+                rejection.properties.forEach(name -> names.append(" property=").append(name));
             }
         }
-        return new RefreshFailure(Reason.REJECTED, detail.toString(), passing);
+        return new RefreshFailure(
+                Reason.REJECTED, type.getName() + names + messages, passing, type.getSimpleName() + names);
+    }
+
+    /** Returns the failure as the registry is told it. */
+    public ConfigOutcome outcome() {
+        return ConfigOutcome.rejected(reason == Reason.REJECTED ? names : (reason.label() + " " + names).strip());
     }
 
     @Override

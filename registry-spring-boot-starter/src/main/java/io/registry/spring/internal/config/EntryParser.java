@@ -124,10 +124,10 @@ public final class EntryParser {
                     .matcher(String.valueOf(e.getMessage()))
                     .results()
                     .reduce((context, problem) -> problem)
-                    .map(found -> " at " + found.group(1))
+                    .map(found -> found.group(1))
                     .orElse("");
             throw new MalformedEntryException(
-                    location, e.getClass().getSimpleName() + position, "well-formed " + format);
+                    location, e.getClass().getSimpleName(), position, "well-formed " + format);
         }
     }
 

@@ -104,7 +104,8 @@ final class ImportChange {
             return Optional.of(new RefreshFailure(
                     RefreshFailure.Reason.REJECTED,
                     "another library rewrites imported values, which needs a restart",
-                    false));
+                    false,
+                    "rewritten-values"));
         }
         PropertyValues oldValues = PropertyValues.of(before);
         PropertyValues newValues = PropertyValues.of(after);
@@ -115,13 +116,19 @@ final class ImportChange {
         }
         if (changes.keys().stream().anyMatch(key -> key.startsWith(Jasypt.SETTINGS))) {
             return Optional.of(new RefreshFailure(
-                    RefreshFailure.Reason.REJECTED, Jasypt.SETTINGS + "* changes only with a restart", false));
+                    RefreshFailure.Reason.REJECTED,
+                    Jasypt.SETTINGS + "* changes only with a restart",
+                    false,
+                    "property=" + Jasypt.SETTINGS + "*"));
         }
         Optional<String> unreadable =
                 changes.keys().stream().filter(newValues::isUnreadable).findFirst();
         if (unreadable.isPresent()) {
             return Optional.of(new RefreshFailure(
-                    RefreshFailure.Reason.REJECTED, "cannot read or decrypt " + unreadable.get(), true));
+                    RefreshFailure.Reason.REJECTED,
+                    "cannot read or decrypt " + unreadable.get(),
+                    true,
+                    "unreadable property=" + unreadable.get()));
         }
         Runnable forth = () -> environments.install(before, after);
         Runnable back = () -> environments.install(after, before);

@@ -2,6 +2,7 @@ package io.registry.spring.internal.config;
 
 import io.registry.api.error.RegistryException;
 import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ConfigOutcome;
 import io.registry.api.model.Config;
 import io.registry.spring.internal.ImportLocation;
 import io.registry.spring.internal.MalformedEntryException;
@@ -178,9 +179,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             updateStatus();
             scheduleRetry();
         } catch (RuntimeException e) {
-            report(
-                    "cannot follow the imported entries",
-                    RefreshFailure.rejected(e, false).detail());
+            RefreshFailure failure = RefreshFailure.rejected(e, false);
+            report("cannot follow the imported entries", failure.detail());
+            waiting().forEach(each -> each.send(failure.outcome()));
         } finally {
             changing.unlock();
         }
@@ -263,7 +264,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         followers.values().stream()
                 .filter(each -> sources.isImported(each.entry))
                 .forEach(each -> entries.put(each.entry.location(), each.hold()));
-        status.update(entries, change.restartNeeded());
+        List<String> outdated = change.restartNeeded();
+        status.update(entries, outdated);
+        followers.values().forEach(each -> each.reportOutcome(outdated));
     }
 
     private void scheduleRetry() {
@@ -299,6 +302,9 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         /** The last well-formed state. */
         private EntryText wanted;
 
+        /** The last state, well-formed or not. */
+        private Optional<Config> received;
+
         private @Nullable RefreshFailure malformed;
         private @Nullable RefreshFailure rejection;
         private @Nullable RefreshFailure denial;
@@ -308,6 +314,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         Follower(ImportedEntry entry) {
             this.entry = entry;
             this.wanted = entry.text();
+            this.received = Optional.ofNullable(wanted.config());
         }
 
         /** The client keeps a subscription through an outage, but drops one that is rejected at once. */
@@ -388,6 +395,25 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             reported = hold;
         }
 
+        /** Any entry may have a share in the beans that wait for a restart. */
+        void reportOutcome(List<String> outdatedBeans) {
+            Optional<RefreshFailure> hold = hold().filter(each -> each.reason() != RefreshFailure.Reason.DENIED);
+            if (hold.isPresent()) {
+                send(hold.get().outcome());
+            } else if (isWaiting()) {
+                send(ConfigOutcome.APPLYING);
+            } else if (!outdatedBeans.isEmpty()) {
+                send(ConfigOutcome.restartNeeded("bean=" + String.join(" bean=", outdatedBeans)));
+            } else {
+                send(ConfigOutcome.APPLIED);
+            }
+        }
+
+        void send(ConfigOutcome outcome) {
+            imports.service()
+                    .reportOutcome(entry.location().dataId(), entry.location().group(), received, outcome);
+        }
+
         @Override
         public Executor executor() {
             return thread;
@@ -398,11 +424,13 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             if (ended) {
                 return;
             }
+            received = now;
             try {
                 wanted = imports.parser().parse(entry.location(), now);
                 malformed = null;
             } catch (MalformedEntryException e) {
-                malformed = new RefreshFailure(RefreshFailure.Reason.MALFORMED, String.valueOf(e.getMessage()), false);
+                malformed = new RefreshFailure(
+                        RefreshFailure.Reason.MALFORMED, String.valueOf(e.getMessage()), false, e.position());
             }
             rejection = null;
             reported = null;
