@@ -20,6 +20,7 @@ export default {
   'problem.guessable-secret': 'Guessable secret',
   'problem.capacity': 'Little room left',
   'problem.at-limit': 'Limit reached',
+  'problem.config-rejected': 'Configuration not applied',
   'problem.loss-held': 'Mass-loss protection',
   'problem.unhealthy': 'Unhealthy instances',
   'problem.subscriber-behind': 'Consumers behind',
@@ -244,6 +245,14 @@ export default {
   'advice.dns-clash': 'Rename all but one. DNS names ignore case and punctuation.',
   'text.status-set': 'An operator has set the status of a member to {status}, so it rejects clients.',
   'advice.status-set': 'Undo it with PUT /nacos/v1/ns/operator/switches?{subject}.',
+  'text.config-rejected':
+    'Applications reject the text of {dataId} in {groupName}. Listeners on one member that have rejected it: {rejected}; whose refresh probably fails: {retrying}.',
+  'advice.config-rejected':
+    'Open the entry to see their reasons. Correct the text, or go back there. If you go back in another way, change a comment too.',
+  'text.config-retried':
+    'Applications keep reading {dataId} in {groupName} since it changed, so their refresh probably fails. Such listeners on one member: {retrying}.',
+  'advice.config-retried':
+    'Open the entry to find them, and read their logs. Correct the text, or go back there. If you go back in another way, change a comment too.',
   'text.gray-release-old':
     'The gray release {grayName} of {dataId} in {groupName} began {days} days ago. Its clients do not get edits of the entry.',
   'advice.gray-release-old': 'Open the entry, and promote or stop the release.',

@@ -20,6 +20,7 @@ export default {
   'problem.guessable-secret': '密钥可被猜到',
   'problem.capacity': '容量不足',
   'problem.at-limit': '已达上限',
+  'problem.config-rejected': '配置未生效',
   'problem.loss-held': '大规模掉线保护',
   'problem.unhealthy': '实例不健康',
   'problem.subscriber-behind': '消费者滞后',
@@ -63,6 +64,13 @@ export default {
   'advice.loop-stuck': '请保存线程转储和日志，然后重启该节点。',
   'text.status-set': '运维人员已将节点状态设为 {status}，该节点拒绝客户端请求。',
   'advice.status-set': '可通过 PUT /nacos/v1/ns/operator/switches?{subject} 恢复。',
+  'text.config-rejected':
+    '应用拒绝了 {groupName} 中 {dataId} 的内容。在其中一个节点上，{rejected} 个监听者已拒绝，{retrying} 个可能刷新失败。',
+  'advice.config-rejected': '请打开该配置查看原因，修正内容或在该页面回退。若用其他方式回退，请同时修改一处注释。',
+  'text.config-retried':
+    '{groupName} 中的 {dataId} 变更后，应用一直在反复读取它，可能是刷新失败。在其中一个节点上有 {retrying} 个这样的监听者。',
+  'advice.config-retried':
+    '请打开该配置找到这些应用并查看其日志，修正内容或在该页面回退。若用其他方式回退，请同时修改一处注释。',
   'text.gray-release-old':
     '{groupName} 中 {dataId} 的灰度发布 {grayName} 已持续 {days} 天，其客户端收不到该配置的修改。',
   'advice.gray-release-old': '请打开该配置，全量发布或停止灰度。',

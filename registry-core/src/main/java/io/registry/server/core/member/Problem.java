@@ -102,6 +102,7 @@ public record Problem(
         LOGIN_SOURCE("login-source"),
         CAPACITY("capacity"),
         AT_LIMIT("at-limit"),
+        CONFIG_REJECTED("config-rejected"),
         LOSS_HELD("loss-held"),
         UNHEALTHY("unhealthy"),
         ZONE_SPILLS("zone-spills"),
