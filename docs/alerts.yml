@@ -101,6 +101,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} subscribers of {{ $labels.instance }} may have stale lists"
+      - alert: RegistryConfigRejected
+        expr: registry_problems{kind="config-rejected"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Listeners of {{ $labels.instance }} reject, or probably fail to apply, {{ $value }} configuration entries"
       - alert: RegistryListTooLarge
         expr: registry_problems{kind="list-too-large"} > 0
         for: 1m

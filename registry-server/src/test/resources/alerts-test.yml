@@ -88,6 +88,7 @@ tests:
       - {series: 'registry_problems{kind="member-behind"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="records-set-aside"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="subscriber-behind"}', values: 0x20 1x20}
+      - {series: 'registry_problems{kind="config-rejected"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="list-too-large"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="mirror-link"}', values: 0x20 1x20}
       - {series: 'registry_problems{kind="mirror-differs"}', values: 0x20 1x20}
@@ -116,6 +117,7 @@ tests:
           - {labels: '{alertname="RegistryMembersDiffer"}', value: 3}
           - {labels: '{alertname="RegistryLossHeld"}', value: 1}
           - {labels: '{alertname="RegistrySubscribersBehind"}', value: 1}
+          - {labels: '{alertname="RegistryConfigRejected"}', value: 1}
           - {labels: '{alertname="RegistryListTooLarge"}', value: 1}
           - {labels: '{alertname="RegistryMirrorLink"}', value: 1}
           - {labels: '{alertname="RegistryMirrorDiffers"}', value: 1}

@@ -3,10 +3,13 @@ package io.registry.server.api.config;
 import io.registry.server.core.config.HistoryExpiry;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.member.MajorityClock;
+import io.registry.server.core.member.Problem;
 import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.diagnostics.RejectionProblems;
 import io.registry.server.feature.Feature;
 import io.registry.server.feature.NodeContext;
 import io.registry.server.http.Routes;
+import java.util.function.Consumer;
 
 /** The HTTP API of configuration entries, with its long polls and the expiry of old versions. */
 public final class ConfigFeature implements Feature {
@@ -48,6 +51,11 @@ public final class ConfigFeature implements Feature {
         new VersionRoutes(node.configuration(), longTexts).addTo(routes);
         new HistoryImportRoutes(new ConfigCalls(node.configuration(), node.audit())).addTo(routes);
         new RollbackRoutes(node.configuration().history(), node.audit()).addTo(routes);
+    }
+
+    @Override
+    public void problems(Consumer<Problem> found) {
+        new RejectionProblems(node.core().configListeners()).collect(found);
     }
 
     @Override
