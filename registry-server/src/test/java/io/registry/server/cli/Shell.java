@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /** Runs commands in this JVM, always with an address, so that none reaches the default port. */
 public record Shell(Map<String, String> environment) {
 
-    record Ended(int code, String out, String err) {
-        Ended is(int expected) {
+    public record Ended(int code, String out, String err) {
+        public Ended is(int expected) {
             assertThat(code).as(out + err).isEqualTo(expected);
             return this;
         }
@@ -47,7 +47,7 @@ public record Shell(Map<String, String> environment) {
     }
 
     /** Splits the words at spaces, but not the further arguments. */
-    Ended run(String words, Object... more) {
+    public Ended run(String words, Object... more) {
         return execute(InputStream.nullInputStream(), Set.of(), new ByteArrayOutputStream(), words, more);
     }
 

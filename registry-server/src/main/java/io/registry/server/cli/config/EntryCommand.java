@@ -15,6 +15,7 @@ import io.registry.server.remote.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -151,8 +152,12 @@ public abstract class EntryCommand extends ConfigCommand {
         @Mixin
         SyntaxCheck syntax = new SyntaxCheck();
 
+        @Mixin
+        ChangeWait wait = new ChangeWait();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            wait.check(false);
             ConfigKey key = key(terminal);
             String known = ConfigOperator.type(type);
             if (known == null && !type.isEmpty()) {
@@ -168,12 +173,10 @@ public abstract class EntryCommand extends ConfigCommand {
                         "--cas: the entry " + (before == null ? "is absent" : "has the MD5 " + before.md5()));
             }
             draft.check(before, !syntax.off, terminal);
-            return reportEdit(
-                    terminal,
-                    store,
-                    key,
-                    !draft.matches(before) && store.put(draft, before),
-                    before == null ? "created" : "updated");
+            wait.expect(List.of(new WatchedText(store, key, null, now -> now != null && draft.hasTextOf(now))));
+            boolean written = !draft.matches(before) && new GoingBack(terminal, store).put(draft, before);
+            reportEdit(terminal, store, key, written, before == null ? "created" : "updated");
+            return wait.await(terminal, false);
         }
     }
 
@@ -258,7 +261,8 @@ public abstract class EntryCommand extends ConfigCommand {
             EntryStore store = storeToChange(terminal, message.text);
             Entry before = store.read(key);
             JsonNode past = store.client().version(store.client().place(key), version);
-            return reportEdit(terminal, store, key, store.rollBack(key, before, new Entry(past)), "rolled back");
+            boolean written = new GoingBack(terminal, store).rollBack(key, before, new Entry(past));
+            return reportEdit(terminal, store, key, written, "rolled back");
         }
     }
 }

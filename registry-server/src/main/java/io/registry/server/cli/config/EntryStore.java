@@ -34,6 +34,8 @@ record EntryStore(ConfigClient client, String message) {
 
     private static final Duration PAUSE = Duration.ofMillis(300);
 
+    static final String CHANGED_MEANWHILE = "somebody else has changed it meanwhile, and it was left so";
+
     interface Read<T> {
         T get() throws RemoteException, InterruptedException;
     }
@@ -123,6 +125,16 @@ record EntryStore(ConfigClient client, String message) {
         return !wanted.test(before) && write(key, rule.name(), before, call, wanted);
     }
 
+    /** Leaves the rule alone, which somebody else may have changed. */
+    boolean replaceText(ConfigKey key, Entry release, Draft draft) throws IOException, InterruptedException {
+        String name = release.field("grayName");
+        Call call = client.about("PUT", ConfigClient.GRAY, key)
+                .with("grayName", name)
+                .with("content", draft.text())
+                .with("casMd5", release.md5());
+        return write(key, name, release, call, now -> now != null && draft.hasTextOf(now));
+    }
+
     boolean stop(ConfigKey key, Entry release) throws IOException, InterruptedException {
         String name = release.field("grayName");
         return write(key, name, release, client.releaseStop(key, name, release.md5()), Objects::isNull);
@@ -170,8 +182,8 @@ record EntryStore(ConfigClient client, String message) {
                 if (wanted.test(now)) {
                     return inDoubt;
                 }
-                throw new CommandFailure("somebody else has changed it meanwhile, and it was left so"
-                        + (inDoubt ? "; its history shows whether this change came first" : ""));
+                throw new CommandFailure(
+                        CHANGED_MEANWHILE + (inDoubt ? "; its history shows whether this change came first" : ""));
             }
             if (attempt == ATTEMPTS) {
                 throw stopped(failure, inDoubt);

@@ -6,15 +6,18 @@ import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -123,7 +126,7 @@ public abstract class FolderCommand extends ConfigCommand {
     @Command(
             description = {
                 "Makes the entries of a namespace equal to a folder.",
-                "Checks every file first. Exits with 2 unless all is done."
+                "Checks every file first. Exits with 2 unless all is written."
             })
     public static final class Apply extends FolderCommand {
 
@@ -135,8 +138,12 @@ public abstract class FolderCommand extends ConfigCommand {
         @Mixin
         Message message = new Message();
 
+        @Mixin
+        ChangeWait wait = new ChangeWait();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            wait.check(false);
             EntryStore store = storeToChange(terminal, message.text);
             Plan plan = plan(terminal, store);
             askServer(terminal, store, plan);
@@ -146,18 +153,56 @@ public abstract class FolderCommand extends ConfigCommand {
             List<Plan.Step> removals = byRemoval.getOrDefault(true, List.of());
             confirm(terminal, removals);
             Queue<String> done = new ConcurrentLinkedQueue<>();
+            if (wait.isOn()) {
+                wait.expect(watched(store, plan));
+            }
+            GoingBack back = new GoingBack(terminal, store);
+            Map<ConfigKey, Audience> stuck = stuck(back, plan);
             // A renamed entry goes only once its successor is there.
-            write(new Progress(terminal, "writing"), store, plan, byRemoval.getOrDefault(false, List.of()), done);
-            write(new Progress(terminal, "deleting"), store, plan, removals, done);
+            write(new Progress(terminal, "writing"), back, stuck, plan, byRemoval.getOrDefault(false, List.of()), done);
+            write(new Progress(terminal, "deleting"), back, stuck, plan, removals, done);
             terminal.print(Stream.of("created", "updated", "deleted")
                             .map(what -> Collections.frequency(done, what) + " " + what + ", ")
                             .collect(Collectors.joining())
-                    + (plan.equal() + Collections.frequency(done, "unchanged")) + " unchanged");
+                    + (plan.equal().size() + Collections.frequency(done, "unchanged")) + " unchanged");
             plan.requireNoErrors(
                     terminal,
                     "; stopped after " + done.size() + " of " + plan.steps().size()
                             + " changes. config diff shows the rest, and config apply makes them");
-            return 0;
+            return wait.await(terminal, true);
+        }
+
+        /** Includes the equal files that applications do not take, or else a failed pipeline would pass when run again. */
+        private static List<WatchedText> watched(EntryStore store, Plan plan) throws IOException, InterruptedException {
+            List<WatchedText> texts = new ArrayList<>();
+            for (Plan.Step step : plan.steps()) {
+                Draft after = step.after();
+                texts.add(new WatchedText(
+                        store,
+                        step.key(),
+                        null,
+                        now -> after == null ? now == null : now != null && after.hasTextOf(now)));
+            }
+            for (Draft draft : plan.equal()) {
+                if (EntryStore.retrying(() -> Audience.of(store, draft.key(), ""))
+                        .hasFailure()) {
+                    texts.add(new WatchedText(store, draft.key(), null, now -> now != null && draft.hasTextOf(now)));
+                }
+            }
+            return texts;
+        }
+
+        /** Asks before the first write, which may end the retries that show the need for the others. */
+        private static Map<ConfigKey, Audience> stuck(GoingBack back, Plan plan)
+                throws IOException, InterruptedException {
+            Map<ConfigKey, Audience> stuck = new ConcurrentHashMap<>();
+            new Progress(back.terminal(), "checking").each(plan.steps(), step -> {
+                Audience audience = step.after() == null ? null : back.stuck(step.after(), step.before());
+                if (audience != null) {
+                    stuck.put(step.key(), audience);
+                }
+            });
+            return stuck;
         }
 
         private static void askServer(Terminal terminal, EntryStore store, Plan plan)
@@ -204,7 +249,12 @@ public abstract class FolderCommand extends ConfigCommand {
 
         /** Prints each change once it is acknowledged, and begins none after an error. */
         private static void write(
-                Progress progress, EntryStore store, Plan plan, List<Plan.Step> steps, Queue<String> done)
+                Progress progress,
+                GoingBack back,
+                Map<ConfigKey, Audience> stuck,
+                Plan plan,
+                List<Plan.Step> steps,
+                Queue<String> done)
                 throws IOException, InterruptedException {
             progress.each(steps, step -> {
                 if (!plan.errors().isEmpty()) {
@@ -212,8 +262,8 @@ public abstract class FolderCommand extends ConfigCommand {
                 }
                 try {
                     boolean written = step.after() == null
-                            ? store.delete(step.key(), Objects.requireNonNull(step.before()))
-                            : store.put(step.after(), step.before());
+                            ? back.store().delete(step.key(), Objects.requireNonNull(step.before()))
+                            : back.put(step.after(), step.before(), stuck.get(step.key()));
                     String what = !written
                             ? "unchanged"
                             : step.after() == null ? "deleted" : step.before() == null ? "created" : "updated";

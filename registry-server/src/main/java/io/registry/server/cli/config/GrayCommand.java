@@ -8,9 +8,8 @@ import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.config.GrayRules;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Paging;
-import io.registry.server.diagnostics.ApplicationNames;
-import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
@@ -20,7 +19,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -83,20 +82,24 @@ public abstract class GrayCommand extends EntryCommand {
     /** Lists all listeners, or with a rule those that it would reach. */
     final int listeners(Terminal terminal, EntryStore store, ConfigKey key, @Nullable GrayRule planned)
             throws IOException, InterruptedException {
-        JsonNode answer = store.server().envelope(listenersCall(store, key, planned, Paging.SIZE_MAX));
+        JsonNode answer = store.server().envelope(Audience.call(store, key, planned, Paging.SIZE_MAX));
         List<JsonNode> rows =
                 answer.at("/data/listeners/pageItems").valueStream().toList();
-        Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", GrayCommand::application);
+        Table table = new Table().column("ADDRESS", "/clientIp").column("APPLICATION", Audience::application);
         if (planned == null) {
             table.column("RELEASE", "/grayName")
                     .column("STATE", row -> row.path("current").asBoolean(false) ? "current" : "behind");
         }
-        format.print(terminal, rows, table.column("LABELS", GrayCommand::labels));
+        table.column("LABELS", GrayCommand::labels);
+        if (planned == null) {
+            table.column("OUTCOME", row -> Audience.state(row).externalName()).column("REASON", Audience::reason);
+        }
+        format.print(terminal, rows, table);
         int total = answer.at("/data/listeners/totalCount").asInt(0);
         if (planned != null) {
             terminal.note(share(answer) + " would get it; nothing was changed");
-        } else if (!rows.isEmpty() && !format.isJson()) {
-            terminal.note("a current listener has received its text; its application may still have rejected it");
+        } else if (!format.isJson() && rows.stream().anyMatch(row -> Audience.state(row) == ListenerState.RECEIVED)) {
+            terminal.note("a listener has only received its text; its application may still have rejected it");
         }
         if (total > rows.size()) {
             terminal.note("only " + rows.size() + " of " + total + " are listed");
@@ -105,14 +108,6 @@ public abstract class GrayCommand extends EntryCommand {
                 .forEach(member -> terminal.note("the listeners of the member " + member.asString("")
                         + " are missing, since it does not answer"));
         return 0;
-    }
-
-    private static Call listenersCall(EntryStore store, ConfigKey key, @Nullable GrayRule planned, int rows) {
-        return store.client()
-                .about("GET", ConfigClient.V3 + "/listeners", key)
-                .with(planned == null ? Map.of() : ConfigClient.params(planned))
-                .with("claims", true)
-                .with("pageSize", rows);
     }
 
     private static String share(JsonNode answer) {
@@ -126,18 +121,12 @@ public abstract class GrayCommand extends EntryCommand {
     /** Says how many listeners a rule chooses. Ask before the write, which ends the long polls of just those. */
     private static String audience(EntryStore store, ConfigKey key, GrayRule rule) throws InterruptedException {
         try {
-            JsonNode answer = store.server().withoutPrompt().envelope(listenersCall(store, key, rule, 1));
+            JsonNode answer = store.server().withoutPrompt().envelope(Audience.call(store, key, rule, 1));
             return share(answer) + " get it"
                     + (answer.path("unreachable").isEmpty() ? "" : ", not counting members that do not answer");
         } catch (RemoteException e) {
             return "cannot tell how many listeners get it: " + CommandFailure.ofCall(e);
         }
-    }
-
-    private static String application(JsonNode listener) {
-        return Objects.requireNonNullElse(
-                ApplicationNames.declared(Json.text(listener, "application")),
-                Json.text(listener, "inferredApplication"));
     }
 
     private static String labels(JsonNode listener) {
@@ -190,7 +179,9 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    @Command(description = "Lists the listeners of an entry, and which release is due to each.")
+    @Command(
+            description =
+                    "Lists the listeners of an entry, which release is due to each, and what it made of its text.")
     public static final class Listeners extends GrayCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -223,8 +214,12 @@ public abstract class GrayCommand extends EntryCommand {
         @Mixin
         SyntaxCheck syntax = new SyntaxCheck();
 
+        @Mixin
+        ChangeWait wait = new ChangeWait();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            wait.check(options.dryRun);
             ConfigKey key = key(terminal);
             EntryStore store = storeToChange(terminal, message.text);
             Entry present = store.read(key, release);
@@ -242,9 +237,11 @@ public abstract class GrayCommand extends EntryCommand {
                 return listeners(terminal, store, key, rule);
             }
             String audience = audience(store, key, rule);
+            wait.expect(List.of(new WatchedText(store, key, rule, now -> now != null && draft.hasTextOf(now))));
             boolean written = store.putRelease(key, rule, draft.params(before), present, draft::matches);
             terminal.note(audience);
-            return report(terminal, key, release, written, present == null ? "started" : "updated");
+            report(terminal, key, release, written, present == null ? "started" : "updated");
+            return wait.await(terminal, false);
         }
     }
 
@@ -260,8 +257,12 @@ public abstract class GrayCommand extends EntryCommand {
         @Mixin
         Message message = new Message();
 
+        @Mixin
+        ChangeWait wait = new ChangeWait();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            wait.check(options.dryRun);
             ConfigKey key = key(terminal);
             GrayRule rule = options.get(release, null);
             EntryStore store = storeToChange(terminal, message.text);
@@ -273,10 +274,12 @@ public abstract class GrayCommand extends EntryCommand {
                 return listeners(terminal, store, key, rule);
             }
             String audience = audience(store, key, rule);
-            boolean written = store.putRelease(
-                    key, rule, Map.of(), present, now -> now.md5().equals(present.md5()));
+            Predicate<Entry> hasText = now -> now.md5().equals(present.md5());
+            wait.expect(List.of(new WatchedText(store, key, rule, now -> now != null && hasText.test(now))));
+            boolean written = store.putRelease(key, rule, Map.of(), present, hasText);
             terminal.note(audience);
-            return report(terminal, key, release, written, "updated");
+            report(terminal, key, release, written, "updated");
+            return wait.await(terminal, false);
         }
     }
 
@@ -336,7 +339,7 @@ public abstract class GrayCommand extends EntryCommand {
             Entry present = store.read(key, release);
             return present == null
                     ? absent(terminal, key, release)
-                    : report(terminal, key, release, store.stop(key, present), "stopped");
+                    : report(terminal, key, release, new GoingBack(terminal, store).stop(key, present), "stopped");
         }
     }
 }

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What would make a namespace equal to a folder.
  *
+ * @param equal the files that need no step
  * @param errors by file; threads may add to it
  */
-record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
+record Plan(List<Step> steps, List<Draft> equal, SortedMap<String, String> errors) {
 
     /** Null stands for an absent entry. */
     record Step(
@@ -85,10 +86,11 @@ record Plan(List<Step> steps, int equal, SortedMap<String, String> errors) {
             }
         });
         SortedMap<String, String> errors = new ConcurrentSkipListMap<>(folder.errors);
-        int equal = folder.drafts.size();
+        List<Draft> equal = folder.drafts.values().stream()
+                .filter(draft -> !steps.containsKey(Entry.name(draft.key())))
+                .toList();
         for (Step step : steps.values()) {
             if (step.after() != null) {
-                equal--;
                 if (folder.notReplaced.contains(step.name())) {
                     errors.putIfAbsent(
                             step.name(),

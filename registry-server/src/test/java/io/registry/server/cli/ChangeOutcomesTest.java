@@ -1,0 +1,288 @@
+package io.registry.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.ConfigService;
+import io.registry.api.listen.ConfigListener;
+import io.registry.api.listen.ConfigOutcome;
+import io.registry.api.model.Config;
+import io.registry.client.RegistryClient;
+import io.registry.server.cli.shell.ServerOptions;
+import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.testkit.Administrator;
+import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.TestServer;
+import io.registry.server.testkit.Unique;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code --wait} says about listeners, and in how many writes the commands go back. */
+@Tag("slow")
+@Tag("protocols")
+class ChangeOutcomesTest {
+
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    @AutoClose
+    private static final TestServer SERVER = TestServer.start(
+            "--registry.access.clients=open",
+            "--registry.config.cipher-aes=true",
+            "--registry.config.history.versions=3");
+
+    private final Shell shell =
+            new Shell(Map.of(ServerOptions.SERVER, SERVER.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
+    private final String group = Unique.name("outcomes").replaceAll("\\W", "-");
+    private final String entry = group + "/pool.yaml";
+    private final List<AutoCloseable> clients = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void closeClients() throws Exception {
+        for (AutoCloseable client : clients) {
+            client.close();
+        }
+    }
+
+    private ConfigService follow(String application, String address, ConfigListener listener) {
+        ConfigService client = RegistryClient.builder()
+                .serverAddr(SERVER.address())
+                .appName(application)
+                .clientIp(address)
+                .cacheDirectory(folder.resolve(".cache-" + application))
+                .buildConfig();
+        clients.add(client);
+        client.subscribe("pool.yaml", group, listener);
+        return client;
+    }
+
+    private static void parse(Optional<Config> now) {
+        now.ifPresent(config -> Integer.parseInt(config.text().substring("size: ".length())));
+    }
+
+    private Shell.Ended put(String text, String options) {
+        return shell.run("config put " + entry + options + " --text", text);
+    }
+
+    private String listeners() {
+        return shell.ok("config gray listeners", entry);
+    }
+
+    private List<String> versions(String name) {
+        return shell.ok("config history", name)
+                .lines()
+                .skip(1)
+                .map(line -> line.split(" ", 2)[0])
+                .toList();
+    }
+
+    @Test
+    void aRejectionFailsTheWaitAndIsAProblemUntilTheWayBackIsTaken() {
+        put("size: 1", "").is(0);
+        follow("orders", "127.0.4.1", ChangeOutcomesTest::parse);
+        follow("stock", "127.0.4.2", now -> {});
+        assertThat(put("size: 2", " --wait").is(0).err()).isEqualTo("2 applied\n");
+
+        Shell.Ended failed = put("size: secret", " --wait").is(1);
+
+        String wayBack = "config rollback " + entry + " " + versions(entry).get(0);
+        assertThat(failed.out()).isEqualTo("updated " + entry + "\n");
+        assertThat(failed.err().lines())
+                .containsExactly(
+                        "127.0.4.1  orders  rejected  java.lang.NumberFormatException",
+                        "1 rejected, 1 applied",
+                        "to go back: registry " + wayBack);
+        assertThat(put("size: secret", " --wait").is(1).out()).startsWith("unchanged");
+        assertThat(listeners()).containsPattern("orders .* current .* rejected +java.lang.NumberFormatException");
+        Await.until("the problem", SOON, () -> shell.run("status").out().contains("pool.yaml in " + group));
+        assertThat(shell.run("status").out()).doesNotContain("NumberFormatException", "secret");
+
+        assertThat(shell.run(wayBack).is(0).err()).as("one write").isEmpty();
+        assertThat(put("size: 2", " --wait").is(0).out()).startsWith("unchanged");
+        Await.until("its end", SOON, () -> !shell.run("status").out().contains(group));
+    }
+
+    @Test
+    void aLateReportIsAwaitedAndOneAboutAnEarlierTextIsIgnored() throws Exception {
+        put("size: 1", "").is(0);
+        BlockingQueue<Optional<Config>> given = new LinkedBlockingQueue<>();
+        ConfigService client = follow("orders", "127.0.4.1", now -> {});
+        client.subscribe("pool.yaml", group, now -> {
+            client.reportOutcome("pool.yaml", group, now, ConfigOutcome.APPLYING);
+            given.add(now);
+        });
+        Optional<Config> first = given.take();
+        assertThat(put("size: 1", " --wait --timeout 1s").is(1).err())
+                .contains("orders  applying", "timed out: not all listeners have taken the text");
+
+        Future<Shell.Ended> waiting =
+                shell.begin(new ByteArrayOutputStream(), "config put " + entry + " --wait --text", "size: 2");
+        client.reportOutcome("pool.yaml", group, given.take(), ConfigOutcome.restartNeeded("bean=pool"));
+        client.reportOutcome("pool.yaml", group, first, ConfigOutcome.rejected("late"));
+
+        assertThat(waiting.get().is(0).err()).contains("orders  restart-needed  bean=pool", "1 restart-needed");
+    }
+
+    @Test
+    void aListenerThatEndsWithTheChangeFailsTheWait() throws Exception {
+        put("size: 1", "").is(0);
+        try (ConfigClient ending = nacosListener("pool.yaml", "size: 1")) {
+            Future<Shell.Ended> waiting = shell.begin(
+                    new ByteArrayOutputStream(), "config put " + entry + " --wait --timeout 4s --text", "size: 2");
+            ending.awaitChange();
+            ending.connection().close();
+
+            assertThat(waiting.get().is(1).err()).contains("ended or was replaced", "to go back");
+        }
+    }
+
+    @Test
+    void aListenerThatStaysBehindOrIsNotWatchedLongEnoughFailsTheWait() {
+        put("size: 1", "").is(0);
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
+            assertThat(put("size: 2", " --wait --timeout 1s").is(1).err()).contains("1 behind", "timed out");
+
+            listener.listen(ConfigOperator.md5("size: 2"), "pool.yaml");
+            assertThat(put("size: 2", " --wait --timeout 1s").is(1).err()).contains("1 received", "watched for 20 s");
+        }
+    }
+
+    @Test
+    void aReleaseMustReachSomebodyButAnEntryNeedNot() {
+        assertThat(put("size: 1", " --wait").is(0).err()).contains("nobody listens");
+        follow("orders", "127.0.4.1", ChangeOutcomesTest::parse);
+        String start = "config gray start " + entry + " canary --wait --text";
+        String widen = "config gray widen " + entry + " canary --wait --addresses 127.0.4.0/24";
+
+        assertThat(shell.run(start, "size: bad", "--addresses", "127.0.4.9")
+                        .is(1)
+                        .err())
+                .contains("reaches no listener");
+        assertThat(shell.run(widen).is(1).err())
+                .contains("1 rejected", "to go back: registry config gray stop " + entry + " canary");
+        assertThat(shell.run(start, "size: 2").is(0).err()).contains("1 applied");
+        assertThat(put("size: bad", " --wait").is(0).err()).contains("nobody listens");
+    }
+
+    @Test
+    void aFolderFailsAgainWhileItsTextIsRejected() throws IOException {
+        Path file = Files.createDirectory(folder.resolve(group)).resolve("pool.yaml");
+        follow("orders", "127.0.4.1", ChangeOutcomesTest::parse);
+        Files.writeString(file, "size: bad");
+
+        assertThat(shell.run("config apply --wait", folder).is(1).err())
+                .contains(entry + ": 1 rejected", "to go back: registry config delete " + entry);
+        assertThat(shell.run("config apply --wait", folder).is(1).out()).contains("1 unchanged");
+        Files.writeString(file, "size: 1");
+        assertThat(shell.run("config apply --wait", folder).is(0).err()).contains(entry + ": 1 applied");
+    }
+
+    @Test
+    void optionsWithoutEffectAreRefusedBeforeAnyWrite() {
+        assertThat(put("size: 1", " --timeout 5s").is(2).err()).contains("--timeout: has no effect");
+        assertThat(put("size: 1", " --wait --timeout 5").is(2).err()).contains("--timeout: 5 (expected");
+        assertThat(shell.run("config gray start " + entry + " canary --percent 5 --dry-run --wait")
+                        .is(2)
+                        .err())
+                .contains("--wait: has no effect");
+        shell.run("config get", entry).is(1);
+    }
+
+    private ConfigClient nacosListener(String dataId, String text) {
+        ConfigClient client = ConfigClient.on(SERVER, group);
+        client.listen(ConfigOperator.md5(text), dataId);
+        return client;
+    }
+
+    /** Fetches a changed entry and listens again, as nacos-client does. Returns its MD5. */
+    private static String take(ConfigClient client, String dataId) {
+        client.awaitChange();
+        String md5 = client.query(dataId).text("md5");
+        client.listen(md5, dataId);
+        return md5;
+    }
+
+    /** The history keeps three versions, so the first write pushes out the one that is restored. */
+    @ParameterizedTest
+    @CsvSource({"pool.yaml, 0", "pool.yaml, 2", "cipher-aes-pool.properties, 0"})
+    void aRollbackSoonAfterAChangeGivesANacosListenerOtherBytesFirst(String dataId, int laterChanges) throws Exception {
+        String name = group + "/" + dataId;
+        String good = "\ufeffsize: 1";
+        shell.ok("config put " + name + " --text", good);
+        try (ConfigClient listener = nacosListener(dataId, good)) {
+            for (int i = 0; i <= laterChanges; i++) {
+                shell.ok("config put " + name + " --text", "size: bad" + i);
+                take(listener, dataId);
+            }
+            Future<Shell.Ended> back = shell.begin(
+                    new ByteArrayOutputStream(),
+                    "config rollback",
+                    name,
+                    versions(name).get(laterChanges));
+
+            listener.awaitChange();
+            assertThat(shell.ok("config get", name)).isEqualTo("\ufeff\nsize: 1");
+            listener.listen(listener.query(dataId).text("md5"), dataId);
+
+            assertThat(back.get().is(0).err()).contains("empty line").doesNotContain("not all listeners");
+            assertThat(shell.ok("config get", name)).isEqualTo(good);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aChangeBetweenTheTwoWritesIsNotOverwritten() throws Exception {
+        put("size: 1", "").is(0);
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 1")) {
+            shell.ok("config gray start " + entry + " canary --percent 100 --text", "size: bad");
+            take(listener, "pool.yaml");
+            Future<Shell.Ended> back = shell.begin(new ByteArrayOutputStream(), "config gray stop", entry, "canary");
+            listener.awaitChange();
+            assertThat(shell.ok("config gray get", entry, "canary")).isEqualTo("\nsize: 1");
+
+            shell.ok("config gray start " + entry + " canary --text", "size: 3");
+
+            assertThat(back.get().is(2).err()).contains("somebody else has changed it");
+            assertThat(shell.ok("config gray get", entry, "canary")).isEqualTo("size: 3");
+        }
+    }
+
+    @Test
+    void otherFormatsAndPlainPublicationsGoBackInOneWrite() {
+        String name = group + "/pool.xml";
+        shell.ok("config put " + name + " --text <a/>");
+        put("size: 1", "").is(0);
+        try (ConfigClient xml = nacosListener("pool.xml", "<a/>");
+                ConfigClient yaml = nacosListener("pool.yaml", "size: 1")) {
+            shell.ok("config put " + name + " --text <b/>");
+            take(xml, "pool.xml");
+            put("size: 2", "").is(0);
+            take(yaml, "pool.yaml");
+
+            assertThat(shell.run("config rollback", name, versions(name).get(0))
+                            .is(0)
+                            .err())
+                    .isEmpty();
+            assertThat(put("size: 1", "").is(0).err()).isEmpty();
+        }
+    }
+}
