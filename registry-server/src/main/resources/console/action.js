@@ -227,7 +227,8 @@ async function sendAll({guard}, expected, calls, progressed) {
   for (const call of all) {
     if (result.failure) break;
     progressed?.(results.length, all.length);
-    result = await send(call);
+    const prepared = call.prepare ? await call.prepare() : {data: call};
+    result = prepared.data ? await send(prepared.data) : prepared;
     results.push(result);
   }
   return {result, results};

@@ -1,16 +1,18 @@
 // Recorded changes of configuration entries: who made them, what they changed, and how to take them back.
-/** @import {Result} from '../types.js' */
+/** @import {Call, Result} from '../types.js' */
 /** @import {Change, Details, Entry, Key} from '../types/entry.js' */
 import {propose} from '../action.js';
+import {get} from '../api.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {link} from '../route.js';
 import {t} from '../text.js';
 import {loaded} from '../ui.js';
 import {sideBySide} from './diff.js';
-import {audience, configPermission, entryKey, fullName, guard, messageField} from './editor.js';
+import {audience, configPermission, entryKey, fullName, guard, messageField, publish} from './editor.js';
+import {goingBack, twoWritesHint} from './going-back.js';
 
-/** @typedef {Details & {content: string, appName: string}} Text */
+/** @typedef {Details & {content: string, appName: string, encryptedDataKey?: string}} Text */
 
 const DETAILS = /** @type {const} */ ([
   ['type', 'type'],
@@ -30,7 +32,8 @@ export function heldText(key, nid) {
   const {data, failure} = once('admin/cs/history', {...entryKey(key), nid});
   if (!data) return {failure};
   const {c_desc: desc, config_tags: configTags} = JSON.parse(data.extInfo);
-  return {data: {content: data.content, type: data.type, appName: data.appName, desc, configTags}};
+  const {content, type, appName, encryptedDataKey} = data;
+  return {data: {content, type, appName, encryptedDataKey, desc, configTags}};
 }
 
 /**
@@ -51,6 +54,19 @@ export function comparison(before, after, beforeLabel, afterLabel, picked) {
 
 /** Stores the text of a change again. @param {Key} key @param {string} nid @param {Entry | null} present */
 export function rollBack(key, nid, present) {
+  // The server decrypts the versions of an entry that it decrypts.
+  const earlier = () => {
+    const {data} = heldText(key, nid);
+    return data && {...data, decrypted: present?.decrypted};
+  };
+  /** A first write may have pushed the version out of the history. @param {Call} call @param {Text} [text] */
+  async function orPublished(call, text) {
+    const {failure} = await get('admin/cs/history', {...entryKey(key), nid});
+    if (!text || failure?.status !== 400) return call;
+    const {content, type, appName, desc = null, configTags = null} = text;
+    const {casMd5, message} = call.params;
+    return publish(key, {content, type, appName, desc, configTags, casMd5, message});
+  }
   propose({
     title: t(present ? 'rollBack' : 'restoreEntry'),
     subject: fullName(key),
@@ -65,12 +81,15 @@ export function rollBack(key, nid, present) {
         configPermission('discover', key),
       ),
       audience(key),
+      twoWritesHint(present, earlier()),
     ],
-    calls: ({message}) => ({
-      method: 'POST',
-      path: 'admin/cs/history/rollback',
-      params: {...entryKey(key), nid, casMd5: present?.md5 ?? null, message},
-    }),
+    calls({message}) {
+      const params = {...entryKey(key), nid, casMd5: present?.md5 ?? null, message};
+      const text = earlier();
+      return goingBack({method: 'POST', path: 'admin/cs/history/rollback', params}, present, text, call =>
+        orPublished(call, text),
+      );
+    },
     done: () => location.assign(link('entry', entryKey(key))),
   });
 }

@@ -67,7 +67,7 @@ const orAbsent = result => (result.failure?.status === 404 ? {data: null} : resu
 export const readEntry = async key => orAbsent(await get(PATH, entryKey(key)));
 
 /** The response also names the entry's gray releases. @param {Key} key */
-export const followListeners = key => watch('admin/cs/config/listeners', entryKey(key));
+export const followListeners = key => watch('admin/cs/config/listeners', {...entryKey(key), states: true});
 
 /** Follows an entry and its listeners. The text may be too long for the stream, so it is fetched again after each write. @param {Key} key */
 export function followEntry(key) {
@@ -124,6 +124,9 @@ export function shareOf(data, grayName = '') {
   const all = data?.shares ?? [{grayName: '', total: data?.listeners.totalCount ?? 0, behind: data?.behind ?? 0}];
   return all.find(share => share.grayName === grayName) ?? {total: 0, behind: 0};
 }
+
+/** What they have made of that text. @param {Listeners | undefined} data */
+export const outcomesOf = (data, grayName = '') => data?.outcomes?.find(each => each.grayName === grayName);
 
 /** Names the first of `total` listeners. @param {Listener[]} rows @param {number} total */
 export function named(rows, total) {

@@ -13,6 +13,7 @@ import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
 import {messageField, named, shareOf} from './editor.js';
+import {goingBack, twoWritesHint} from './going-back.js';
 
 const PATH = 'admin/cs/config/gray';
 const LISTENERS = 'admin/cs/config/listeners';
@@ -301,20 +302,29 @@ export function promote(release, plain) {
   });
 }
 
-/** @param {GrayText} release */
-export function stop(release) {
+/** @param {GrayText} release @param {Entry | null} plain */
+export function stop(release, plain) {
   const {grayName, content, type} = release;
   propose({
     ...about(release),
     title: t('gray.stop'),
     fields: [messageField()],
     dangerous: true,
-    effect: () => [html`<p>${t(release.hasPlainText ? 'gray.stopEffect' : 'gray.stopOnly')}</p>`, reached(release)],
-    calls: ({message}) => ({
-      method: 'DELETE',
-      path: PATH,
-      params: {...entryKey(release), grayName, casMd5: release.md5, message},
-    }),
+    effect: () => [
+      html`<p>${t(release.hasPlainText ? 'gray.stopEffect' : 'gray.stopOnly')}</p>`,
+      reached(release),
+      twoWritesHint(release, plain),
+    ],
+    calls: ({message}) =>
+      goingBack(
+        {
+          method: 'DELETE',
+          path: PATH,
+          params: {...entryKey(release), grayName, casMd5: release.md5, message},
+        },
+        release,
+        plain,
+      ),
     undo: () =>
       put(release, {grayName, ...ruleOf(release), content, type, encryptedDataKey: dataKeyOf(release), casMd5: ABSENT}),
   });

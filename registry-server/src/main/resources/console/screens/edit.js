@@ -43,6 +43,7 @@ import {
 } from '../parts/editor.js';
 import {mayChange} from '../parts/entries.js';
 import {formatOf, hasSyntaxCheck, typeByExtension, TYPES} from '../parts/formats.js';
+import {goingBack} from '../parts/going-back.js';
 import {changeText, followRelease, readRelease, startRelease} from '../parts/gray.js';
 import {MASK} from '../parts/secrets.js';
 import {slips} from '../parts/slips.js';
@@ -441,5 +442,5 @@ function confirmSave(draft, syntax, toSome) {
 /** @param {Entry} base @param {string} saved */
 async function undoSave(base, saved) {
   const {data} = await readEntry(base);
-  return republish(base, data?.content === saved ? data.md5 : ABSENT);
+  return data?.content === saved ? goingBack(republish(base, data.md5), data, base) : republish(base, ABSENT);
 }

@@ -4,6 +4,7 @@ import {propose} from '../action.js';
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {declared, nameCell, nameHint} from '../parts/applications.js';
+import {rollBack} from '../parts/changes.js';
 import {findDraft, isEdited} from '../parts/drafts.js';
 import {isDefinition} from '../parts/dubbo.js';
 import {
@@ -28,6 +29,7 @@ import {showExamples} from '../parts/examples.js';
 import {formatOf} from '../parts/formats.js';
 import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} from '../parts/gray.js';
 import {linesOf} from '../parts/line-ends.js';
+import {failureNotice, stateCell, stateCounts} from '../parts/listener-states.js';
 import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
 import {link, listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
@@ -73,6 +75,7 @@ export function view() {
     loaded(
       entry,
       found => [
+        failureNotice(all.data, '', wayBack(key, found)),
         found
           ? facts(found, all)
           : notice('plain', [
@@ -99,15 +102,27 @@ const actions = entry => [
     : nothing,
 ];
 
-/** @param {Entry} entry @param {Result<Listeners>} listeners */
-function facts(entry, {data}) {
-  const change = watch('admin/cs/history/list', {...entryKey(entry), pageSize: CHANGES_SEARCHED}).data?.pageItems.find(
+/** @param {Key} key */
+const lastChange = key =>
+  watch('admin/cs/history/list', {...entryKey(key), pageSize: CHANGES_SEARCHED}).data?.pageItems.find(
     each => !each.grayName,
   );
+
+/** Takes back the change that led to the present state, unless that created the entry. @param {Key} key @param {Entry | null} entry */
+function wayBack(key, entry) {
+  const change = mayChange(key) ? lastChange(key) : undefined;
+  return change && !change.opType.startsWith('I')
+    ? button([icon('undo'), t('goBack')], () => rollBack(key, change.id, entry), 'primary')
+    : nothing;
+}
+
+/** @param {Entry} entry @param {Result<Listeners>} listeners */
+function facts(entry, {data}) {
+  const change = lastChange(entry);
   const {srcUser: by, message} = change?.modifyTime === entry.modifyTime ? change : {};
   const total = data?.listeners.totalCount ?? 0;
   return html`<dl class="card entry-facts">
-    ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}</div>`)}
+    ${fact(t('listeners'), data && html`<div role="status">${total ? progress(total, data.behind) : t('noListeners')}${stateCounts(data)}</div>`)}
     ${fact(t('modified'), html`${ago(entry.modifyTime)}${by ? ` · ${by}` : ''}`)} ${fact(t('type'), entry.type)}
     ${fact(t('application'), declared(entry.appName))} ${fact(t('encryption'), encryption(entry))}
     ${fact(
@@ -134,15 +149,21 @@ function releaseCard(key, release, plain, all) {
   /** @param {GrayText} seen */
   const tools = seen => [
     linkButton(t('gray.editText'), link('edit', key)),
-    button(t('gray.stop'), () => stop(seen)),
+    button(t('gray.stop'), () => stop(seen, plain)),
     canWiden(seen) ? button(t('gray.widen'), () => widen(seen)) : nothing,
     button(t('gray.promote'), () => promote(seen, plain), 'primary'),
   ];
+  const {data: changeable} = mayChange(key) ? result : {};
   return card(
     t('gray.named', release.grayName),
     [
+      failureNotice(
+        all,
+        release.grayName,
+        changeable ? button([icon('undo'), t('goBack')], () => stop(changeable, plain), 'primary') : nothing,
+      ),
       html`<dl class="entry-facts">
-        ${fact(t('listeners'), html`<div role="status">${total ? progress(total, behind) : t('gray.nobody')}</div>`)}
+        ${fact(t('listeners'), html`<div role="status">${total ? progress(total, behind) : t('gray.nobody')}${stateCounts(all, release.grayName)}</div>`)}
         ${fact(t('gray.rule'), ruleText(release))} ${fact(t('gray.began'), result.data && ago(result.data.createTime))}
       </dl>`,
       loaded(
@@ -205,7 +226,11 @@ function text(entry, title) {
 
 /** @param {Key} key @param {string} need @param {boolean} gray Whether the entry has releases. */
 function listeners(key, need, gray) {
-  const result = watch('admin/cs/config/listeners', {...key, pageSize: 20}, {...listing(), claims: gray || undefined});
+  const result = watch(
+    'admin/cs/config/listeners',
+    {...key, pageSize: 20, states: true},
+    {...listing(), claims: gray || undefined},
+  );
   return card(
     t('listeners'),
     loaded(
@@ -231,12 +256,13 @@ function listeners(key, need, gray) {
             {
               title: t('state'),
               sort: 'state',
-              cell: row => (row.current ? badge('good', t('upToDate')) : badge('bad', t('behind'))),
+              cell: stateCell,
             },
             {title: t('member'), sort: 'member', cell: row => memberName(row.member)},
           ],
           {empty: t(listing().search ? 'noRows' : 'noListeners')},
         ),
+        data.olderMembers?.length ? html`<p>${t('listenersOfOlder', data.olderMembers.join(', '))}</p>` : nothing,
         nameHint(data.listeners.pageItems),
         mergedPager(data.listeners),
       ],

@@ -10,10 +10,13 @@
  * @typedef {{addresses?: string, labels?: string, percent?: number}} Rule It has one of them.
  * @typedef {Rule & {grayName: string, modifyTime: number}} Release
  * @typedef {Entry & Release & {createTime: number, hasPlainText: boolean}} GrayText
- * @typedef {{ip: string, application: string, protocol: string, member: string, current: boolean, grayName?: string,
- *   clientIp?: string, labels?: Record<string, string>, inferredApplication?: string}} Listener
+ * @typedef {{ip: string, application: string, protocol: string, member: string, md5: string, current: boolean, grayName?: string,
+ *   clientIp?: string, labels?: Record<string, string>, inferredApplication?: string, state?: string,
+ *   reason?: string}} Listener
+ * @typedef {{grayName: string, states: Record<string, number>, retryingClients: number, undecidedClients: number}} Outcomes
  * @typedef {{entryId: string, md5: string, behind: number, listeners: Page<Listener>,
- *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[]}} Listeners
+ *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[], outcomes?: Outcomes[],
+ *   olderMembers?: string[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
  *   entry, or the text that it has replaced.
@@ -29,7 +32,7 @@
  *   'admin/cs/config/listeners': Listeners,
  *   'admin/cs/config/gray': GrayText[],
  *   'admin/cs/config/gray/list': Page<Omit<GrayText, 'content'>>,
- *   'admin/cs/history': Change & {content: string},
+ *   'admin/cs/history': Change & {content: string, encryptedDataKey: string},
  *   'admin/cs/history/list': Page<Change>,
  *   'admin/cs/history/deleted': Page<Change>,
  *   'admin/cs/history/rewind': Rewind,

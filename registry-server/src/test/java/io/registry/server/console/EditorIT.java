@@ -9,16 +9,20 @@ import com.microsoft.playwright.Route;
 import io.registry.api.ConfigService;
 import io.registry.api.model.Config;
 import io.registry.client.RegistryClient;
+import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -461,6 +465,92 @@ class EditorIT extends BrowserSuite {
         tab.click("Discard").checkAccessibility("discard");
         tab.confirm();
         assertThat(page.locator(".entry-text")).hasText("one");
+    }
+
+    @Test
+    void aRejectionIsShownAfterSavingBesideTheWayBack(@TempDir Path cache) throws IOException {
+        edit("limits.yaml", "limit: 1");
+        try (ConfigService client = RegistryClient.builder()
+                .serverAddr(server.address())
+                .namespace(NAMESPACE)
+                .credentials(USER, USER)
+                .appName("checkout")
+                .cacheDirectory(cache)
+                .buildConfig()) {
+            client.subscribe(
+                    "limits.yaml",
+                    now -> Integer.parseInt(now.orElseThrow().text().substring("limit: ".length())));
+            type("Control+End", "x");
+            save("limits.yaml");
+
+            tab.sees("Listeners that have rejected this text: 1.").seesRow("checkout", "NumberFormatException");
+            tab.inChinese(() -> tab.sees("1 个监听者拒绝了此内容").seesRow("checkout", "已拒绝"));
+            tab.checkAccessibility("rejected");
+            tab.click("Go back");
+            assertThat(page.locator("dialog text-diff ins")).containsText("limit: 1");
+            confirm("limits.yaml");
+
+            tab.seesRow("checkout", "Applied");
+            assertThat(page.locator(".notice.bad")).hasCount(0);
+            assertThat(api.values("admin/cs/history/list?" + key("limits.yaml"), "id"))
+                    .hasSize(3);
+        }
+    }
+
+    @Test
+    void eachWayBackGivesANacosListenerOtherBytesFirst() {
+        String good = "limit: 1";
+        edit("nacos.yaml", good);
+        try (ConfigClient listener = new ConfigClient(
+                ConfigClient.on(server, GROUP).connection(),
+                GROUP,
+                api.authorization().substring("Bearer ".length()))) {
+            listen(listener, good);
+            Runnable takesBothWrites = () -> {
+                assertThat(take(listener)).isEqualTo("\n" + good);
+                assertThat(take(listener)).isEqualTo(good);
+                assertThat(page.locator("dialog")).hasCount(0);
+            };
+
+            type("Control+End", "x");
+            save("nacos.yaml");
+            take(listener);
+            page.locator(".toast").getByText("Undo").click();
+            takesBothWrites.run();
+
+            store("nacos.yaml", "limit: 0");
+            take(listener);
+            Await.until("the guess", Duration.ofSeconds(30), () -> {
+                listener.query("nacos.yaml", "tenant", NAMESPACE);
+                return page.getByText("Listeners that probably fail").isVisible();
+            });
+            tab.click("Go back").sees("with an empty line in front").confirm();
+            takesBothWrites.run();
+
+            api.call(
+                    "PUT",
+                    "admin/cs/config/gray?" + key("nacos.yaml") + "&grayName=canary&percent=100&content=limit:+0");
+            take(listener);
+            tab.click("Stop").sees("with an empty line in front").confirm();
+            takesBothWrites.run();
+        }
+    }
+
+    private static void listen(ConfigClient listener, String text) {
+        listener.ask(
+                "ConfigBatchListenRequest",
+                "",
+                "configListenContexts",
+                List.of(Map.of(
+                        "dataId", "nacos.yaml", "group", GROUP, "tenant", NAMESPACE, "md5", ConfigOperator.md5(text))));
+    }
+
+    /** Fetches the next text and listens again, as nacos-client does. */
+    private static String take(ConfigClient listener) {
+        listener.awaitChange();
+        String text = listener.query("nacos.yaml", "tenant", NAMESPACE).text("content");
+        listen(listener, text);
+        return text;
     }
 
     private static String key(String dataId) {
