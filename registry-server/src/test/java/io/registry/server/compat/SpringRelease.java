@@ -20,6 +20,22 @@ record SpringRelease(String boot, String cloud, String alibaba) {
                         + "</dependencies>");
     }
 
+    /** Compiles a web application that validates what it imports from Nacos. */
+    ForeignApplication compileValidating(String sources) {
+        return ForeignApplication.compile(
+                sources,
+                alibaba,
+                "<dependencyManagement><dependencies>\n"
+                        + bom("org.springframework.boot:spring-boot-dependencies", boot)
+                        + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
+                        + bom("com.alibaba.cloud:spring-cloud-alibaba-dependencies", alibaba)
+                        + "</dependencies></dependencyManagement><dependencies>\n"
+                        + dependency("org.springframework.boot:spring-boot-starter-web", "")
+                        + dependency("org.springframework.boot:spring-boot-starter-validation", "")
+                        + dependency("com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config", "")
+                        + "</dependencies>");
+    }
+
     /** Compiles Eureka's own server. */
     ForeignApplication compileEurekaServer() {
         return ForeignApplication.compile(
