@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * a <i>probe</i> instead: an empty {@link Sync}, which every version acknowledges. Only if that acknowledgement comes
  * first was the message, or its acknowledgement, lost.
  *
+ * <p>A distant peer, or one with a backlog of other work, is late however small a message is. So while acknowledgements are
+ * slow, a probe also goes just ahead of each message, and only the time between the two counts against the message's size.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Delivery<K, D> {
@@ -55,6 +58,15 @@ final class Delivery<K, D> {
     /** The first probe behind the latest copy of the message. */
     private long firstProbe;
 
+    /** Whether the latest acknowledgement was slow enough for the next message to get a probe ahead of it. */
+    private boolean slow;
+
+    /** The number of that probe; 0 if the message in flight has none. */
+    private long leadProbe;
+
+    /** When the peer applied that probe; null until it says so. */
+    private @Nullable Long leadMillis;
+
     Delivery(NodeId peer, SendContext<K, D> context) {
         this.peer = peer;
         this.context = context;
@@ -82,6 +94,8 @@ final class Delivery<K, D> {
     void send(Sent<K, D> message) {
         inFlight = message;
         losses = 0;
+        leadMillis = null;
+        leadProbe = slow ? context.sequences().getAsLong() : 0;
         transmit(message);
     }
 
@@ -93,9 +107,14 @@ final class Delivery<K, D> {
                 return Outcome.REFUSED;
             }
             if (losses == 0) {
-                resize(sent.batch().bytes(), node.nowMillis() - sentMillis);
+                long roundTripMillis = node.nowMillis() - sentMillis;
+                slow = roundTripMillis > timeoutMillis / 4;
+                resize(sent.batch().bytes(), leadMillis == null ? roundTripMillis : appliedMillis(ack) - leadMillis);
             }
             return Outcome.TAKEN;
+        }
+        if (leadProbe != 0 && ack.sequence() == leadProbe) {
+            leadMillis = appliedMillis(ack);
         }
         if (sent != null && ack.sequence() >= firstProbe) {
             if (++losses >= LOSSES_MAX && !sent.batch().updates().isEmpty()) {
@@ -105,6 +124,11 @@ final class Delivery<K, D> {
             transmit(sent);
         }
         return Outcome.PENDING;
+    }
+
+    /** A member before 1.6.0 does not say. The arrival is less exact, because acknowledgements wait behind the peer's messages. */
+    private long appliedMillis(SyncAck<K, D> ack) {
+        return ack.appliedMillis() == 0 ? node.nowMillis() : ack.appliedMillis();
     }
 
     /** Cuts the backoff short, because the peer has shown that it waits for something. */
@@ -126,6 +150,9 @@ final class Delivery<K, D> {
         backOff = 1;
         // Schedule the probe first, so that a failed send is noticed too.
         probeLater();
+        if (leadProbe != 0 && losses == 0) {
+            sendProbe(leadProbe);
+        }
         node.ports().transport().send(peer, message.message());
     }
 
@@ -133,6 +160,10 @@ final class Delivery<K, D> {
         long sequence = context.sequences().getAsLong();
         firstProbe = Math.min(firstProbe, sequence);
         probeLater();
+        sendProbe(sequence);
+    }
+
+    private void sendProbe(long sequence) {
         node.ports().transport().send(peer, new Sync<>(node.id(), node.incarnation(), sequence, List.of()));
     }
 
@@ -147,15 +178,17 @@ final class Delivery<K, D> {
 
     /**
      * Allows what the peer takes in three quarters of the timeout, so that the digests behind a message arrive in time,
-     * plus one piece. Acknowledgements wait behind the peer's own messages, so both directions measure about the same
-     * time; without that piece, the one that began with smaller messages would stay with them.
+     * plus one piece, because a limit below that would never grow again. A time between two acknowledgements may be too short
+     * by chance, so it at most doubles the limit.
      */
     private void resize(int bytes, long tookMillis) {
         int pieceBytes = context.updates().pieceBytes();
         // A small message measures the round trip rather than the speed.
         if (bytes >= pieceBytes / 2) {
             long inTime = bytes * timeoutMillis * 3 / 4 / Math.max(1, tookMillis);
-            bytesMax = (int) Math.min(inTime + pieceBytes, node.sync().batchBytesMax());
+            long growthMax = leadMillis == null ? Long.MAX_VALUE : 2L * bytesMax;
+            bytesMax = (int) Math.min(
+                    Math.min(inTime + pieceBytes, growthMax), node.sync().batchBytesMax());
         }
     }
 }

@@ -48,6 +48,12 @@ final class PeerView<K, D> {
     /** A bucket counts as loaded only if the peer has read it at this hybrid time or later. */
     private long loadsAfter;
 
+    /** The latest hybrid time at which the peer has read a bucket that has arrived. */
+    private long lastAsOf;
+
+    /** Whether the current load may take a reply from before a pause for its own. */
+    private boolean mayBeStale;
+
     /** A record that a bucket has only referred to. */
     private record Awaited(int bucket, Version version) {}
 
@@ -83,6 +89,7 @@ final class PeerView<K, D> {
         awaited.clear();
         asked = Buckets.NONE;
         loadsAfter = 0;
+        lastAsOf = 0;
     }
 
     void heard(Digest<K, D> digest) {
@@ -183,6 +190,24 @@ final class PeerView<K, D> {
         return asked;
     }
 
+    /** As {@link #loadAgain}. A reply that was under way before the pause looks like a new one, so it is not trusted. */
+    Buckets loadAfterPause(long nowMillis) {
+        mayBeStale |= !asked.isEmpty() || !isLoaded();
+        return loadAgain(nowMillis);
+    }
+
+    /** Whether a load has ended that does not count. By then, any reply from before the pause has arrived. */
+    boolean mustLoadOnceMore() {
+        return mayBeStale && isLoaded();
+    }
+
+    Buckets loadOnceMore(long nowMillis) {
+        mayBeStale = false;
+        // The peer sends the same reply again if it takes it for lost.
+        loadsAfter = Math.max(loadsAfter, lastAsOf + 1);
+        return loadAgain(nowMillis);
+    }
+
     /** As {@link #loadAgain}, but does not count buckets that the peer had read before its latest digest. */
     Buckets loadSinceDigest(long nowMillis) {
         loadsAfter = clock;
@@ -241,6 +266,7 @@ final class PeerView<K, D> {
     private void complete(int bucket, long asOf, Set<ClientId> listed) {
         awaited.entrySet().removeIf(each -> each.getValue().bucket() == bucket && !listed.contains(each.getKey()));
         asked = asked.without(bucket);
+        lastAsOf = Math.max(lastAsOf, asOf);
         if (asOf >= loadsAfter) {
             unloaded = unloaded.without(bucket);
         }

@@ -197,7 +197,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         updateCandidates();
         for (NodeId peer : up) {
             sendDigest(peer);
-            ask(peer, view(peer).loadAgain(now()));
+            ask(peer, view(peer).loadAfterPause(now()));
         }
     }
 
@@ -434,7 +434,7 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
     private void acknowledge(NodeId to, long ofIncarnation, long sequence, List<RecordRequest> wants) {
         node.ports()
                 .transport()
-                .send(to, new SyncAck<>(node.id(), node.incarnation(), ofIncarnation, sequence, wants, false));
+                .send(to, new SyncAck<>(node.id(), node.incarnation(), ofIncarnation, sequence, wants, false, now()));
     }
 
     private void opened(NodeId peer) {
@@ -502,6 +502,11 @@ final class Peers<K, D> implements DistroMessage.Handler<K, D> {
         }
         List<Member> snapshots = members.snapshots(now());
         List<Member> up = snapshots.stream().filter(Member::up).toList();
+        for (Member member : up) {
+            if (view(member.id()).mustLoadOnceMore()) {
+                ask(member.id(), view(member.id()).loadOnceMore(now()));
+            }
+        }
         bootstrap.leftToLoad(
                 views.values().stream().mapToLong(PeerView::leftToLoad).sum(), now());
         if (bootstrap.awaitsMajority(now(), 2 * (up.size() + 1) > snapshots.size() + 1)

@@ -199,6 +199,7 @@ public sealed interface DistroMessage<K, D> {
      * @param ofIncarnation the incarnation that sent the acknowledged message
      * @param wants requests for records whose updates were insufficient
      * @param unreadable whether the message could not be decoded, so that nothing was applied
+     * @param appliedMillis when the message was applied, on the monotonic clock of this sender; 0 if it does not say
      */
     record SyncAck<K, D>(
             NodeId sender,
@@ -206,11 +207,23 @@ public sealed interface DistroMessage<K, D> {
             long ofIncarnation,
             long sequence,
             List<RecordRequest> wants,
-            boolean unreadable)
+            boolean unreadable,
+            long appliedMillis)
             implements DistroMessage<K, D> {
 
         public SyncAck {
             wants = List.copyOf(wants);
+        }
+
+        /** Creates an acknowledgement without a time. */
+        public SyncAck(
+                NodeId sender,
+                long incarnation,
+                long ofIncarnation,
+                long sequence,
+                List<RecordRequest> wants,
+                boolean unreadable) {
+            this(sender, incarnation, ofIncarnation, sequence, wants, unreadable, 0);
         }
 
         @Override

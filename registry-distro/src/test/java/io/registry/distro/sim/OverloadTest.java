@@ -2,14 +2,18 @@ package io.registry.distro.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.distro.DistroPorts;
+import io.registry.distro.DistroProtocol;
 import io.registry.distro.DistroStatus;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.model.NodeId;
+import io.registry.distro.port.DistroTransport;
 import io.registry.distro.sim.Crowd.Shape;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.distro.sim.engine.SimNetwork;
 import io.registry.distro.testkit.Parts;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -167,6 +171,32 @@ class OverloadTest {
         crowd.story().after(20);
 
         assertThat(peers(crowd.story())).allMatch(peer -> peer.lagMillis() > 14_000 && peer.unansweredMillis() < 5_000);
+    }
+
+    /** A backlog on the members' loops is such a delay. Smaller messages would not shorten it, but only carry less. */
+    @ParameterizedTest
+    @EnumSource(names = {"MANY_SMALL", "FEW_LARGE"})
+    void aDelayThatDoesNotDependOnSizeDoesNotKeepMessagesSmall(Shape shape) {
+        Protocols late = (self, incarnation, config, ports, listener) -> {
+            DistroTransport<String, Parts> delayed = (peer, message) -> {
+                var unused = ports.timer()
+                        .after(Duration.ofMillis(700), () -> ports.transport().send(peer, message));
+            };
+            return new DistroProtocol<>(
+                    self,
+                    incarnation,
+                    config,
+                    new DistroPorts<>(
+                            ports.data(), delayed, ports.clock(), ports.timer(), ports.jitter(), ports.liveness()),
+                    listener);
+        };
+        Crowd crowd = new Crowd(shape, FIRST, late);
+        crowd.story().after(10);
+
+        crowd.arriveWithin(ARRIVAL_SECONDS);
+        crowd.story().after(ARRIVAL_SECONDS);
+
+        assertThat(crowd.story().settles()).isLessThan(18);
     }
 
     /** Sets the speed at which the crowd's registrations take so long. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that has paused gets what has changed, and serves nothing before it has that. */
 @Tag("slow")
@@ -74,6 +75,22 @@ class ReloadTest {
         story.after(3).untilReady("c");
 
         assertThat(story.contents("c")).isEqualTo(story.contents("a"));
+    }
+
+    /** The reply to the first request waits for the member through the second pause. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 8})
+    void aReplyFromBeforeASecondPauseDoesNotEndTheReload(int seconds) {
+        Scenario story = registered(Shape.MANY_SMALL, Protocols.REAL).story();
+        story.freezes("c", 3).after(3);
+        story.world().network().clog(new NodeId("a"), new NodeId("c"), 200);
+        story.afterMillis(150).freezes("c", seconds).after(1);
+        story.world().network().clog(new NodeId("c"), new NodeId("a"), seconds * 1000L - 500);
+        story.connect("late", "a", "orders");
+
+        story.after(seconds - 1).untilReady("c");
+
+        assertThat(story.shows("c", "late")).isTrue();
     }
 
     private static void pauseUnderChanges(Crowd crowd, int seconds) {

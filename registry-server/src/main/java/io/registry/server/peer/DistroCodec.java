@@ -160,7 +160,8 @@ final class DistroCodec {
             var out = DistroProto.SyncAck.newBuilder()
                     .setOfIncarnation(ack.ofIncarnation())
                     .setSequence(ack.sequence())
-                    .setUnreadable(ack.unreadable());
+                    .setUnreadable(ack.unreadable())
+                    .setAppliedMillis(ack.appliedMillis());
             ack.wants().forEach(want -> out.addWant(toMessage(want)));
             message.setSyncAck(out);
         }
@@ -208,7 +209,8 @@ final class DistroCodec {
                 ack.getOfIncarnation(),
                 ack.getSequence(),
                 ack.getWantList().stream().map(this::fromMessage).toList(),
-                ack.getUnreadable());
+                ack.getUnreadable(),
+                ack.getAppliedMillis());
     }
 
     private static Buckets buckets(List<Long> words) {

@@ -92,6 +92,13 @@ class DistroCodecTest {
     }
 
     @Test
+    void theTimeOfAnAcknowledgementIsKept() throws MalformedMessageException {
+        var ack = new DistroMessage.SyncAck<ServiceKey, ClientData>(SENDER, INCARNATION, 1, 2, List.of(), false, -3);
+
+        assertThat(decode(encode(ack))).isEqualTo(ack);
+    }
+
+    @Test
     void theChecksumsOfAReloadAreKept() throws MalformedMessageException {
         BucketSums held = BucketSums.of(new Random(6).longs(Buckets.COUNT).toArray());
         var request = new DistroMessage.Resync<ServiceKey, ClientData>(SENDER, INCARNATION, Buckets.ALL, true, held);
