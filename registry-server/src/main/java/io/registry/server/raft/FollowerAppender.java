@@ -369,13 +369,17 @@ final class FollowerAppender extends LogAppenderBase {
                 }
             }
         } catch (IOException | RuntimeException e) {
-            failedSnapshots++;
+            if (++failedSnapshots < FAILED_SNAPSHOTS_MAX && isBeingAdded()) {
+                // The wait for the next attempt is the leader's, and must not use up the server's time for progress.
+                follower.updateLastRpcResponseTime();
+            }
             snapshotNotBefore = Timestamp.currentTime().addTimeMs(SNAPSHOT_RETRY_MILLIS);
             throw e;
         } finally {
             // Ratis closes the file only after its last chunk, and an open file keeps its space when it is deleted.
             chunks.forEachRemaining(unsent -> {});
         }
+        follower.updateLastRpcResponseTime();
         follower.setSnapshotIndex(snapshot.getIndex());
     }
 

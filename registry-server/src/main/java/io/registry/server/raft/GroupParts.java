@@ -73,7 +73,8 @@ record GroupParts(
                         groupConfig.tls(),
                         group.foreignNodes,
                         new GroupRequestHandler(config.self(), group, membership, changes, admission, local::member),
-                        threads),
+                        threads,
+                        nanos),
                 groupConfig.listen());
     }
 

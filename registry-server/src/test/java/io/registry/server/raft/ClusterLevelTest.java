@@ -155,6 +155,7 @@ class ClusterLevelTest {
                         RaftPortMessages.encodeOutcomes(List.of(RaftPortMessages.Outcome.refused(Refusal.noLeader())));
                     default -> throw new IOException("request type: " + kind);
                 },
-                threads);
+                threads,
+                System::nanoTime);
     }
 }

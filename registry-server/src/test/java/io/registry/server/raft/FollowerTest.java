@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -177,6 +178,18 @@ class FollowerTest {
     @Test
     @Tag("long")
     void anAdditionWhoseSnapshotAlwaysFailsEnds() throws IOException {
+        failEverySnapshot(new CountDownLatch(0));
+    }
+
+    /** The timeout of a chunk and the leader's own wait together take as long as an addition may make no progress. */
+    @Test
+    void aNewServerThatHangsInItsSnapshotGetsFurtherAttempts() throws IOException {
+        assertThat(failEverySnapshot(new CountDownLatch(1))).isGreaterThanOrEqualTo(3);
+    }
+
+    /** Adds a server that fails each second chunk once the latch is open, and returns how many transfers began. */
+    private int failEverySnapshot(CountDownLatch failure) throws IOException {
+        AtomicInteger transfers = new AtomicInteger();
         SteadyWriter writer = writeThrough(leader);
         writeASnapshotOfSeveralChunks();
         Node fourth = group.add();
@@ -194,15 +207,21 @@ class FollowerTest {
                             .getSnapshotChunk()
                             .getRequestIndex()
                     > 0) {
+                try {
+                    failure.await();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
                 throw new IOException("not this chunk");
             }
+            transfers.incrementAndGet();
             return InstallSnapshotReplyProto.newBuilder()
                     .setResult(InstallSnapshotResult.SUCCESS)
                     .build()
                     .toByteArray();
         };
-        try (RaftPortServer port =
-                new RaftPortServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), onlyFirstChunks, threads)) {
+        try (RaftPortServer port = new RaftPortServer(
+                GroupFixture.SECRET, null, GroupFixture.blankNode(), onlyFirstChunks, threads, System::nanoTime)) {
             port.open(fourth.listen());
 
             assertThat(threads.submit(() -> {
@@ -216,6 +235,7 @@ class FollowerTest {
             threads.shutdownNow();
         }
         GroupFixture.check(writer, leader, other, follower);
+        return transfers.get();
     }
 
     private void writeASnapshotOfSeveralChunks() {
@@ -267,8 +287,8 @@ class FollowerTest {
             }
             throw new IOException("not now");
         };
-        try (RaftPortServer port =
-                new RaftPortServer(GroupFixture.SECRET, null, GroupFixture.blankNode(), refusing, threads)) {
+        try (RaftPortServer port = new RaftPortServer(
+                GroupFixture.SECRET, null, GroupFixture.blankNode(), refusing, threads, System::nanoTime)) {
             long begin = System.nanoTime();
             port.open(follower.listen());
             Await.until("retries", SOON, () -> requests.get() > 10);

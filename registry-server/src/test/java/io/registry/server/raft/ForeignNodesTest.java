@@ -70,7 +70,7 @@ class ForeignNodesTest {
             handled.add(kind);
             return request;
         };
-        try (RaftPortServer server = new RaftPortServer(SECRET, null, callee, handler, threads);
+        try (RaftPortServer server = new RaftPortServer(SECRET, null, callee, handler, threads, System::nanoTime);
                 RaftPortClient client = new RaftPortClient(address(b), GroupFixture.HOSTS, SECRET, null, caller)) {
             server.open(address(b));
             (callerLast ? calleeKnows : callerKnows).set(new KnownMembers(0, List.of(a, b), false, "one"));
@@ -107,7 +107,8 @@ class ForeignNodesTest {
         ForeignNodes asNamed = new ForeignNodes(named, calleeKnows::get, nanos::get);
         var address =
                 InetSocketAddress.createUnresolved(name, HostPort.of(b.raft()).port());
-        try (RaftPortServer server = new RaftPortServer(SECRET, null, asNamed, (kind, request) -> request, threads);
+        try (RaftPortServer server = new RaftPortServer(
+                        SECRET, null, asNamed, (kind, request) -> request, threads, System::nanoTime);
                 RaftPortClient client = new RaftPortClient(address, hosts, SECRET, null, caller)) {
             server.open(address(b));
 

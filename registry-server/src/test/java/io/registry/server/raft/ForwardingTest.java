@@ -65,7 +65,8 @@ class ForwardingTest {
             (kind, question) -> {
                 throw new IOException("nothing to say");
             },
-            others);
+            others,
+            System::nanoTime);
     private Group group;
     private RaftMember member;
 

@@ -185,7 +185,8 @@ class GroupChangesTest {
     }
 
     private void answering(ClusterMember node, RaftPortServer.Handler answers) throws IOException {
-        RaftPortServer server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), answers, threads);
+        RaftPortServer server =
+                new RaftPortServer(SECRET, null, GroupFixture.blankNode(), answers, threads, System::nanoTime);
         nodes.add(server);
         int port = RaftPortClients.socketAddress(node.raft()).getPort();
         server.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -58,7 +58,8 @@ class RaftPortServerTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new InetSocketAddress(InetAddress.getLoopbackAddress(), free.getLocalPort());
         }
-        server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        server = new RaftPortServer(
+                SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads, System::nanoTime);
         server.open(address);
     }
 
@@ -77,7 +78,8 @@ class RaftPortServerTest {
     void callersWithEitherOfTwoSecretsAreServed() throws IOException {
         server.close();
         PeerSecret both = new PeerSecret("test", "the next secret of the tests", SECRET.secret());
-        server = new RaftPortServer(both, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        server = new RaftPortServer(
+                both, null, GroupFixture.blankNode(), (kind, question) -> question, threads, System::nanoTime);
         server.open(address);
 
         assertThat(ask(SECRET)).isEqualTo(QUESTION);
@@ -118,7 +120,7 @@ class RaftPortServerTest {
             asked.countDown();
             return await(over);
         };
-        server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), hanging, threads);
+        server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), hanging, threads, System::nanoTime);
         server.open(address);
         FutureTask<byte[]> call = new FutureTask<>(() -> ask(SECRET));
         Thread caller = new Thread(call, "caller");
@@ -158,7 +160,8 @@ class RaftPortServerTest {
         for (int i = 0; i < 20; i++) {
             assertThat(ask(SECRET)).isEqualTo(QUESTION);
             server.close();
-            server = new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads);
+            server = new RaftPortServer(
+                    SECRET, null, GroupFixture.blankNode(), (kind, question) -> question, threads, System::nanoTime);
             server.open(address);
         }
     }
@@ -304,8 +307,8 @@ class RaftPortServerTest {
     @Tag("long")
     void aMemberThatStopsReadingBlocksNoCallerForMinutes() throws IOException {
         CountDownLatch over = new CountDownLatch(1);
-        RaftPortServer deaf =
-                new RaftPortServer(SECRET, null, GroupFixture.blankNode(), (kind, question) -> await(over), threads);
+        RaftPortServer deaf = new RaftPortServer(
+                SECRET, null, GroupFixture.blankNode(), (kind, question) -> await(over), threads, System::nanoTime);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = (InetSocketAddress) free.getLocalSocketAddress();
         }

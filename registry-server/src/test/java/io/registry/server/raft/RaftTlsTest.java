@@ -322,8 +322,8 @@ class RaftTlsTest {
         try (ServerSocket free = new ServerSocket(0, 1, host)) {
             address = new InetSocketAddress(host.getHostAddress(), free.getLocalPort());
         }
-        RaftPortServer server =
-                new RaftPortServer(secret, tls, GroupFixture.blankNode(), (kind, question) -> question, threads);
+        RaftPortServer server = new RaftPortServer(
+                secret, tls, GroupFixture.blankNode(), (kind, question) -> question, threads, System::nanoTime);
         servers.add(server);
         server.open(address);
         return address;

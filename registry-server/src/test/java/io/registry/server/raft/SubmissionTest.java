@@ -206,7 +206,8 @@ class SubmissionTest {
                     }
                     return reply;
                 },
-                threads);
+                threads,
+                System::nanoTime);
         server.open(address);
         opened.push(server);
         return member;

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +84,8 @@ public final class RaftPortServer implements Closeable {
     private final Lock accepting = new ReentrantLock();
     private final Set<Socket> members = ConcurrentHashMap.newKeySet();
     private final ConcurrentLinkedDeque<Socket> unauthenticated = new ConcurrentLinkedDeque<>();
-    private final RateLimitedLog refusals = new RateLimitedLog(System::nanoTime);
+    private final LongSupplier nanos;
+    private final RateLimitedLog refusals;
 
     /** Does not bind the port. {@code tls} is null for plain text. */
     public RaftPortServer(
@@ -91,13 +93,16 @@ public final class RaftPortServer implements Closeable {
             @Nullable SocketTls tls,
             ForeignNodes foreignNodes,
             Handler handler,
-            ExecutorService threads)
+            ExecutorService threads,
+            LongSupplier nanos)
             throws IOException {
         this.secret = secret;
         this.tls = tls;
         this.foreignNodes = foreignNodes;
         this.handler = handler;
         this.threads = threads;
+        this.nanos = nanos;
+        this.refusals = new RateLimitedLog(nanos);
         this.server = new ServerSocket();
     }
 
@@ -156,7 +161,7 @@ public final class RaftPortServer implements Closeable {
         try (Socket socket = accepted) {
             RaftPortSocket peer = admit(socket);
             Introduction caller = null;
-            long answeredNanos = System.nanoTime();
+            long answeredNanos = nanos.getAsLong();
             while (peer != null) {
                 RaftPortSocket.Frame request = peer.receive(IDLE_MILLIS);
                 if (request.kind() == RaftPortMessages.INTRODUCE) {
@@ -164,10 +169,10 @@ public final class RaftPortServer implements Closeable {
                 }
                 Duration allowed = CHANGE_DELAY_MAX.plusMillis(request.content().length / BYTES_PER_EXTRA_MILLI);
                 boolean late =
-                        CHANGES.contains(request.kind()) && System.nanoTime() - answeredNanos > allowed.toNanos();
+                        CHANGES.contains(request.kind()) && nanos.getAsLong() - answeredNanos > allowed.toNanos();
                 RaftPortSocket.Frame response =
                         late ? refused("the change has arrived too late") : answer(caller, request);
-                answeredNanos = System.nanoTime();
+                answeredNanos = nanos.getAsLong();
                 peer.send(response);
             }
         } catch (IOException e) {

@@ -21,7 +21,7 @@ public final class Refusal {
 
     private static final String NOT_TAKEN =
             "no leader: a majority of the members does not answer; only persistent writes are rejected until"
-                    + " it does; nothing was written for this change";
+                    + " it does; nothing was written by this attempt";
 
     private Refusal() {}
 
