@@ -31,8 +31,12 @@ final class ProblemPolls {
     private static final int POLLS_MIN = 3;
 
     /** These are sent although they are not critical. */
-    private static final Set<Problem.Kind> WARNINGS =
-            Set.of(Problem.Kind.MEMBER_DOWN, Problem.Kind.BACKUP, Problem.Kind.CERTIFICATE, Problem.Kind.CAPACITY);
+    private static final Set<Problem.Kind> WARNINGS = Set.of(
+            Problem.Kind.MEMBER_DOWN,
+            Problem.Kind.BACKUP,
+            Problem.Kind.CERTIFICATE,
+            Problem.Kind.CAPACITY,
+            Problem.Kind.CONFIG_REJECTED);
 
     private final NotifyConfig config;
     private final Notifier.Sources sources;

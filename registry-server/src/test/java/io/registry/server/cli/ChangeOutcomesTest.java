@@ -12,6 +12,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
+import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.ByteArrayOutputStream;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -42,10 +44,21 @@ class ChangeOutcomesTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @AutoClose
-    private static final TestServer SERVER = TestServer.start(
-            "--registry.access.clients=open",
-            "--registry.config.cipher-aes=true",
-            "--registry.config.history.versions=3");
+    private static final MockReceiver HOOK = new MockReceiver("hook", "json");
+
+    @AutoClose
+    private static final MockReceiver OTHER_TEAM = new MockReceiver("other", "json");
+
+    @AutoClose
+    private static final TestServer SERVER = TestServer.start(Stream.concat(
+                    MockReceiver.options(HOOK, OTHER_TEAM).stream(),
+                    Stream.of(
+                            OTHER_TEAM.option("include", "other/*/*"),
+                            "--registry.notify.problem-after=1s",
+                            "--registry.access.clients=open",
+                            "--registry.config.cipher-aes=true",
+                            "--registry.config.history.versions=3"))
+            .toArray(String[]::new));
 
     private final Shell shell =
             new Shell(Map.of(ServerOptions.SERVER, SERVER.address(), ServerOptions.PASSWORD, Administrator.PASSWORD));
@@ -115,10 +128,23 @@ class ChangeOutcomesTest {
         assertThat(listeners()).containsPattern("orders .* current .* rejected +java.lang.NumberFormatException");
         Await.until("the problem", SOON, () -> shell.run("status").out().contains("pool.yaml in " + group));
         assertThat(shell.run("status").out()).doesNotContain("NumberFormatException", "secret");
+        assertThat(HOOK.await("pool.yaml in " + group).type()).isEqualTo("problem.started");
 
         assertThat(shell.run(wayBack).is(0).err()).as("one write").isEmpty();
         assertThat(put("size: 2", " --wait").is(0).out()).startsWith("unchanged");
         Await.until("its end", SOON, () -> !shell.run("status").out().contains(group));
+        assertThat(OTHER_TEAM.calls()).noneMatch(call -> call.body().contains(group));
+    }
+
+    @Test
+    void anUnchangedFirstTextGetsNoAdviceToDeleteIt() {
+        put("size: many", "").is(0);
+        follow("orders", "127.0.4.1", ChangeOutcomesTest::parse);
+        Await.until("the rejection", SOON, () -> listeners().contains("rejected"));
+
+        assertThat(put("size: many", " --wait").is(1).err())
+                .contains("1 rejected")
+                .doesNotContain("to go back");
     }
 
     @Test
@@ -227,10 +253,17 @@ class ChangeOutcomesTest {
     void aRollbackSoonAfterAChangeGivesANacosListenerOtherBytesFirst(String dataId, int laterChanges) throws Exception {
         String name = group + "/" + dataId;
         String good = "\ufeffsize: 1";
-        shell.ok("config put " + name + " --text", good);
+        String call = "/v3/admin/cs/config?groupName=" + group + "&dataId=" + dataId;
+        SERVER.http()
+                .form("content", good, "desc", "first", "configTags", "old")
+                .post(call)
+                .ok();
         try (ConfigClient listener = nacosListener(dataId, good)) {
             for (int i = 0; i <= laterChanges; i++) {
-                shell.ok("config put " + name + " --text", "size: bad" + i);
+                SERVER.http()
+                        .form("content", "size: bad" + i, "desc", "later", "configTags", "new")
+                        .post(call)
+                        .ok();
                 take(listener, dataId);
             }
             Future<Shell.Ended> back = shell.begin(
@@ -245,6 +278,7 @@ class ChangeOutcomesTest {
 
             assertThat(back.get().is(0).err()).contains("empty line").doesNotContain("not all listeners");
             assertThat(shell.ok("config get", name)).isEqualTo(good);
+            assertThat(SERVER.http().get(call).ok()).contains("\"desc\":\"first\"", "\"configTags\":\"old\"");
         }
     }
 

@@ -8,6 +8,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.remote.Entry;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.syntax.Syntax;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Brings an earlier text back so that it reaches Nacos clients. Once a listener of nacos-client has thrown, it is not called
@@ -48,8 +50,21 @@ record GoingBack(Terminal terminal, EntryStore store) {
             // The first write may have pushed the version out of the history.
             boolean kept = EntryStore.retrying(
                     () -> store.client().findVersion(store.client().place(key), version.id()) != null);
-            return kept ? store.rollBack(key, between, version) : store.put(earlier, between);
+            return kept ? store.rollBack(key, between, version) : store.put(withDetails(earlier, version), between);
         });
+    }
+
+    /** A rollback also brings back what the entry had beside its text. */
+    private static Draft withDetails(Draft earlier, Entry version) throws RemoteException {
+        JsonNode then = Json.embedded(version.json(), "extInfo");
+        return new Draft(
+                earlier.key(),
+                earlier.text(),
+                Map.of(
+                        "type", version.field("type"),
+                        "appName", version.field("appName"),
+                        "desc", Json.text(then, "c_desc"),
+                        "configTags", Json.text(then, "config_tags")));
     }
 
     /** Returns the listeners if a draft brings an earlier text back while one of them retries; else null. */

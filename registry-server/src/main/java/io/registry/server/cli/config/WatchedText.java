@@ -241,9 +241,15 @@ final class WatchedText {
         if (rule != null) {
             return "registry config gray stop " + entry + " " + rule.name() + where;
         }
+        // If this command has changed nothing, the latest change is to blame only for a rejection.
+        boolean unchanged = before.get(0).isAbout(md5);
+        if (unchanged && after.stream().noneMatch(Audience::hasFailure)) {
+            return "";
+        }
         return EntryStore.retrying(() -> store.client().versions(store.client().place(key))).stream()
                 .filter(version -> version.field("grayName").isEmpty())
                 .findFirst()
+                .filter(last -> !unchanged || !last.field("opType").startsWith("I"))
                 .map(last -> last.field("opType").startsWith("I")
                         ? "registry config delete " + entry + where
                         : "registry config rollback " + entry + " " + last.id() + where)
