@@ -41,6 +41,8 @@ class CloneCheckTest {
                             .join()
                     : ending.unusable.get(0);
             assertThat(cause).contains("already runs at " + original.member.http(), "at " + place.http());
+            assertThat(clone.mark.cloneOf).isEqualTo(original.member.http());
+            assertThat(original.mark.cloneOf).isEmpty();
             clone.stop();
             original.fixture().insist(LogFixture.put(1));
             assertThat(nodes.get(0).log().membership().members()).contains(original.member);

@@ -83,6 +83,9 @@ final class LogFixture implements AutoCloseable {
 
         private volatile OptionalLong reached = OptionalLong.empty();
 
+        /** The address of the original; empty unless the directory was found to be a clone. */
+        volatile String cloneOf = "";
+
         @Override
         public OptionalLong reached() {
             return reached;
@@ -95,7 +98,7 @@ final class LogFixture implements AutoCloseable {
 
         @Override
         public void markAsClone(String original) {
-            throw new AssertionError("taken for a clone of " + original);
+            cloneOf = original;
         }
     }
 

@@ -27,6 +27,7 @@ class DeploymentTest {
     private static final Path DIRECTORY = Path.of("..", "docker");
     private static final String RELEASE = "../registry-server/src/release/";
     private static final String SECRET = "a secret of the tests";
+    private static final String KEY = "YSBrZXkgb2YgdGhlIHRlc3RzLCBvZiAzMiBieXRlcyE=";
     private static final String IMAGE = "registry.invalid/registry-server";
     private static final String READINESS = "/nacos/actuator/health/readiness";
     private static final String LIVENESS = "/nacos/actuator/health/liveness";
@@ -336,7 +337,9 @@ class DeploymentTest {
             if (variable.containsKey("value")) {
                 variables.put(String.valueOf(variable.get("name")), variable.get("value"));
             } else if (map(variable, "valueFrom").containsKey("secretKeyRef")) {
-                variables.put(String.valueOf(variable.get("name")), SECRET);
+                variables.put(
+                        String.valueOf(variable.get("name")),
+                        "REGISTRY_ACCESS_TOKEN_KEYS".equals(variable.get("name")) ? KEY : SECRET);
             }
         }
         return variables;

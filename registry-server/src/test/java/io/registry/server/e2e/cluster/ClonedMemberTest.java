@@ -92,15 +92,17 @@ class ClonedMemberTest {
         }
     }
 
+    /** On another host with the same ports, it also has the member's Raft address, like a server that replaces it. */
     @Test
     void aNewServerThatAdvertisesARunningMemberEndsAndCanBeAddedWithItsOwnAddress() {
+        String host = "127.0.0.2";
+        Loopback.assume(host);
         try (TestCluster cluster = TestCluster.start(2)) {
             TestServer member = cluster.node(1);
-            int port = Ports.free();
             String members = "--registry.cluster.members=" + cluster.addresses();
             TestServer added = TestServer.prepared(
                     false,
-                    Place.onLoopback(port),
+                    new Place(host, member.port(), List.of(), List.of("--server.address=" + host)),
                     List.of(SECRET, members, "--registry.cluster.advertise=" + member.address()));
             others.add(added);
 
@@ -122,30 +124,6 @@ class ClonedMemberTest {
                             == 200);
             corrected.awaitReady();
             assertMember(corrected, cluster);
-        }
-    }
-
-    /** On another host with the same ports, it also has the member's Raft address, like a server that replaces it. */
-    @Test
-    @Tag("long")
-    void aNewServerOnAnotherHostReplacesNoRunningMember() {
-        String host = "127.0.0.2";
-        Loopback.assume(host);
-        try (TestCluster cluster = TestCluster.start(2)) {
-            TestServer member = cluster.node(1);
-            TestServer added = TestServer.prepared(
-                    false,
-                    new Place(host, member.port(), List.of(), List.of("--server.address=" + host)),
-                    List.of(
-                            SECRET,
-                            "--registry.cluster.members=" + cluster.addresses(),
-                            "--registry.cluster.advertise=" + member.address()));
-            others.add(added);
-
-            assertThatThrownBy(added::restart).hasMessageContaining("server failed to start");
-
-            assertThat(lastRefusal(added)).contains("registry.cluster.advertise: " + member.address());
-            assertMember(member, cluster);
         }
     }
 
