@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Delivery<K, D> {
 
-    /** The longest wait for the next probe, in acknowledgement timeouts. */
-    private static final int BACK_OFF_MAX = 10;
+    /**
+     * The longest wait for the next probe, in acknowledgement timeouts. Only a probe finds the end of a one-way cut, and the
+     * peer must get the waiting changes well before it applies its {@link DeferredEnds}.
+     */
+    private static final int BACK_OFF_MAX = 2;
 
     /** A message that is lost so often, although the probes behind it arrive, is to blame itself. */
     private static final int LOSSES_MAX = 5;

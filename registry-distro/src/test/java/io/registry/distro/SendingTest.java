@@ -40,7 +40,10 @@ class SendingTest {
         all.forEach(this::acknowledge);
         passSeconds(5);
 
-        assertThat(syncs()).isEqualTo(all).hasSizeBetween(3, 10);
+        assertThat(syncs())
+                .isEqualTo(all)
+                .as("the message, and a probe every 2 to 3 s")
+                .hasSizeBetween(20, 32);
         assertThat(withData()).hasSize(1);
         assertThat(peer().waiting() + peer().setAside()).isZero();
     }

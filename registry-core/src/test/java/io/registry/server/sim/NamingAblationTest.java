@@ -60,6 +60,15 @@ class NamingAblationTest {
                 .anyMatch(report -> report.contains("the live instance"));
     }
 
+    /** In these runs, a message is lost in a one-way cut, and the changes behind it wait for the next probe. */
+    @ParameterizedTest
+    @ValueSource(longs = {86, 297, 1044})
+    void aReturningMemberGetsMovedInstancesBeforeItAppliesTheEndsOfTheirConnections(long seed) {
+        assertThat(NamingTotals.of(new NamingSimulation(Kind.MOVED, NodeMake.REAL), seed, 1)
+                        .failures())
+                .isEmpty();
+    }
+
     @Test
     void aReturningMemberHidesMovedInstancesUnlessItCatchesUpFirst() {
         assertThat(objections(Kind.MOVED, without("CATCH_UP"), 10))
