@@ -93,7 +93,7 @@ class NamingAblationTest {
 
     /** With seeds in which the lost push is the last one of its service. */
     @ParameterizedTest
-    @ValueSource(longs = {2, 7, 69})
+    @ValueSource(longs = {2, 7, 21})
     void consumersStayBehindWherePushesAreNotRepeated(long seed) {
         PushConfig usual = PushConfig.defaults();
         PushConfig careless = new PushConfig(
