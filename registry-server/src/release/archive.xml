@@ -40,13 +40,13 @@
     <copy todir="${stage}">
       <fileset dir="${module}/.." includes="README*.md CHANGELOG.md docs/**"/>
     </copy>
-    <java sourcefile="${module}/src/release/java/io/registry/release/LinkToSource.java" fork="true" failonerror="true" unless:blank="${source}">
+    <java sourcefile="${module}/src/release/java/io/registry/release/LinkToSource.java" fork="true" failonerror="true">
       <classpath refid="maven.runtime.classpath"/>
       <jvmarg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
       <arg file="${stage}"/>
       <arg file="${module}/.."/>
-      <arg value="${source}"/>
-      <arg value="v${version}"/>
+      <arg value="${source}" unless:blank="${source}"/>
+      <arg value="v${version}" unless:blank="${source}"/>
     </java>
     <!-- A checkout on Windows may have other line ends. -->
     <fixcrlf srcdir="${stage}" excludes="*.jar *.txt **/*.png" eol="lf" encoding="UTF-8"/>

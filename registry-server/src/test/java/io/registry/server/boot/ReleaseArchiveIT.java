@@ -37,6 +37,9 @@ class ReleaseArchiveIT {
     /** The build has made a class archive there, for the same jar; another would take as long as several starts. */
     private static final Path BUILT_CLASSES = Path.of("target", "bin").toAbsolutePath();
 
+    /** The path of a relative link, without its anchor. */
+    private static final Pattern RELATIVE_LINK = Pattern.compile("\\]\\(([^):#]+)[)#]");
+
     @TempDir
     private static Path directory;
 
@@ -95,21 +98,43 @@ class ReleaseArchiveIT {
                         .toList());
     }
 
+    /** Only the lines with a link that leaves the archive may differ. */
     @Test
     void archiveHasTheWholeManual() throws IOException {
         Path docs = Path.of("..", "docs");
         try (Stream<Path> files = Files.walk(docs)) {
             assertThat(files.filter(Files::isRegularFile))
                     .contains(docs.resolve("reference/settings.md"))
-                    .allSatisfy(file -> assertThat(unpacked("docs/" + docs.relativize(file)))
-                            .hasSameBinaryContentAs(file));
+                    .allSatisfy(file -> {
+                        Path shipped = unpacked("docs/" + docs.relativize(file));
+                        if (file.toString().endsWith(".md")) {
+                            assertThat(Files.readAllLines(shipped))
+                                    .hasSameSizeAs(Files.readAllLines(file))
+                                    .containsSubsequence(Files.readAllLines(file).stream()
+                                            .filter(line ->
+                                                    deadLinks(shipped, line).isEmpty())
+                                            .toList());
+                        } else {
+                            assertThat(shipped).hasSameBinaryContentAs(file);
+                        }
+                    });
         }
     }
 
-    /** The build runs this script if it is given the repository's address. */
+    @Test
+    void theManualHasNoDeadLink() throws IOException {
+        assertNoDeadLink(unpacked(""));
+        // The reader can still find the file, by its path or its address.
+        assertThat(unpacked("docs/kubernetes.md"))
+                .content(StandardCharsets.UTF_8)
+                .contains("docker/chart/values.yaml");
+    }
+
+    /** The build runs the script with these arguments if it is given the repository's address. */
     @Test
     void linksThatLeaveTheArchiveCanBePointedAtTheTaggedSource(@TempDir Path copy) throws Exception {
         run("tar", "-xzf", ARCHIVE.toString(), "-C", copy.toString(), "--strip-components=1", "--exclude=*.jar");
+        run("cp", "-R", Path.of("..", "docs").toAbsolutePath().toString(), copy.toString());
 
         run(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -128,15 +153,26 @@ class ReleaseArchiveIT {
         assertThat(copy.resolve("docs/kubernetes.md"))
                 .content(StandardCharsets.UTF_8)
                 .contains("](https://source.invalid/registry/tree/v9/docker/chart)");
-        Pattern relativeLink = Pattern.compile("\\]\\(([^):#]+)[)#]");
-        try (Stream<Path> files = Files.walk(copy)) {
-            for (Path page :
-                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                assertThat(relativeLink.matcher(Files.readString(page)).results())
-                        .allSatisfy(link ->
-                                assertThat(page.resolveSibling(link.group(1))).exists());
-            }
+        assertNoDeadLink(copy);
+    }
+
+    private static void assertNoDeadLink(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".md")))
+                    .contains(root.resolve("README.md"), root.resolve("docs/guarantees.md"))
+                    .allSatisfy(page ->
+                            assertThat(deadLinks(page, Files.readString(page))).isEmpty());
         }
+    }
+
+    /** Returns the relative links in a text that lead from the page to no file. */
+    private static List<String> deadLinks(Path page, String text) {
+        return RELATIVE_LINK
+                .matcher(text)
+                .results()
+                .map(link -> link.group(1))
+                .filter(link -> !Files.exists(page.resolveSibling(link)))
+                .toList();
     }
 
     @Test
