@@ -42,6 +42,10 @@ record DubboRelease(String dubbo, String client) {
             """;
 
     ForeignApplication compile() {
-        return ForeignApplication.compile("dubbo", dubbo, DEPENDENCIES.formatted(dubbo, client));
+        return compile("dubbo");
+    }
+
+    ForeignApplication compile(String sources) {
+        return ForeignApplication.compile(sources, dubbo, DEPENDENCIES.formatted(dubbo, client));
     }
 }

@@ -1,0 +1,7 @@
+package com.example;
+
+/** What is called over the network. */
+public interface Stock {
+
+    String count();
+}
