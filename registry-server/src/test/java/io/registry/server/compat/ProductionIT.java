@@ -207,11 +207,12 @@ class ProductionIT {
     }
 
     private void assertNothingWasDenied(List<String> running) {
-        for (String member : running) {
-            assertThat(own.run("curl -fsS --cacert ca.pem -K login.curl https://" + member
-                            + ":8848/nacos/v3/admin/core/access/report"))
-                    .contains("\"refusals\":[]");
-        }
+        assertThat(running).map(this::accessReport).allMatch(report -> report.contains("\"refusals\":[]"));
+    }
+
+    private String accessReport(String member) {
+        return own.run(
+                "curl -fsS --cacert ca.pem -K login.curl https://" + member + ":8848/nacos/v3/admin/core/access/report");
     }
 
     private void assertUsersStayInTheirBounds() {
@@ -224,6 +225,8 @@ class ProductionIT {
                     .as(user)
                     .isEqualTo("403");
         }
+        assertThat(accessReport("10.0.0.2")).contains("naming/other");
+        await(own, "registry status", "naming/other");
     }
 
     /** Makes the mistake of which the page warns, and calls a member with basic authentication and without TLS. */
@@ -261,13 +264,14 @@ class ProductionIT {
 
     private void startDubbo() {
         launch("stock", stock);
-        await(applications, "tail -n 100 " + VirtualHost.EXCHANGE + "/stock.log", "the provider has started");
+        await(applications, "cat " + VirtualHost.EXCHANGE + "/stock.log", "the provider has started");
         launch("shop", shop);
         await(applications, CALL_DUBBO, STOCK);
     }
 
     private void launch(String name, Block block) {
-        applications.run("%s > %s/%s.log 2>&1 & launched+=($!)".formatted(block.commands(), VirtualHost.EXCHANGE, name));
+        String log = VirtualHost.EXCHANGE + "/" + name + ".log";
+        applications.run("rm -f %2$s; %1$s > %2$s 2>&1 & launched+=($!)".formatted(block.commands(), log));
     }
 
     private void stopApplications() {
