@@ -103,6 +103,7 @@ class ProductionIT {
         setUpPrometheus();
         connectApplications();
         stopAMember();
+        useRemoteMetadata();
         tryARestore();
 
         page.assertFinished();
@@ -190,6 +191,17 @@ class ProductionIT {
         await(prometheus, query("absent(ALERTS)"), "=> 1 @");
     }
 
+    /** The reference names the two further permissions. */
+    private void useRemoteMetadata() {
+        stopApplications();
+        own.run("allow stock operate 'public:*:config/stock'; allow shop discover 'public:*:config/stock'");
+        applications.run("rm -rf nacos .dubbo; echo -Ddubbo.application.metadata-type=remote >> stock.options");
+        startDubbo();
+        assertThat(own.run("registry config list stock --json"))
+                .containsPattern("\"groupName\" *: *\"[0-9a-f]{32}\"");
+        assertNothingWasDenied(MEMBERS);
+    }
+
     private void tryARestore() {
         page.next("registry backup").runOn(own);
         page.next("registry restore").runOn(spare);
@@ -207,12 +219,13 @@ class ProductionIT {
     }
 
     private void assertNothingWasDenied(List<String> running) {
-        assertThat(running).map(this::accessReport).allMatch(report -> report.contains("\"refusals\":[]"));
+        assertThat(running)
+                .allSatisfy(member -> assertThat(own.run(listDenials(member))).contains("\"entries\":[]"));
     }
 
-    private String accessReport(String member) {
-        return own.run(
-                "curl -fsS --cacert ca.pem -K login.curl https://" + member + ":8848/nacos/v3/admin/core/access/report");
+    private static String listDenials(String member) {
+        return "curl -fsS --cacert ca.pem -K login.curl 'https://" + member
+                + ":8848/nacos/v3/admin/core/ops/flight?kind=refused'";
     }
 
     private void assertUsersStayInTheirBounds() {
@@ -225,7 +238,7 @@ class ProductionIT {
                     .as(user)
                     .isEqualTo("403");
         }
-        assertThat(accessReport("10.0.0.2")).contains("naming/other");
+        await(own, listDenials("10.0.0.2"), "naming/other");
         await(own, "registry status", "naming/other");
     }
 

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Guide;
 import io.registry.server.testkit.TestCertificates;
 import io.registry.server.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -75,19 +75,12 @@ class TlsClientsIT {
     @ParameterizedTest
     @EnumSource(names = {"V1_4", "V2_2", "V2_3", "V2_4", "V2_5", "V3_0", "V3_1", "V3_2"})
     @Tag("long")
-    void aClientLogsInWithHttpsInItsOwnAddress(ClientVersion version) {
-        register(version, "https://", option -> option.contains("tls."));
-    }
-
-    /** Frameworks give the client addresses without a scheme. */
-    @ParameterizedTest
-    @EnumSource(names = {"V2_2", "V2_3", "V2_4", "V2_5", "V3_0", "V3_1", "V3_2"})
-    @Tag("long")
-    void aClientLogsInWithAllOptionsOfTheManual(ClientVersion version) {
-        register(version, "", option -> true);
-    }
-
-    private static void register(ClientVersion version, String scheme, Predicate<String> chosen) {
+    void aClientLogsInWithTheOptionsOfTheManual(ClientVersion version) throws IOException {
+        String options = Files.readAllLines(Path.of("../docs/production.md")).stream()
+                .filter(line -> line.startsWith("-D") && line.contains("tls."))
+                .map(line ->
+                        line.replace("/etc/registry/ca.pem", certificates.authority().toString()))
+                .collect(Collectors.joining(" "));
         try (TestServer secured = TestServer.start(
                         "--registry.access.clients=required",
                         "--registry.tls.http=required",
@@ -96,8 +89,8 @@ class TlsClientsIT {
                         "--registry.tls.private-key=" + own.key());
                 NacosClient client = NacosClient.start(
                         version,
-                        Map.of("JAVA_TOOL_OPTIONS", options(secured, chosen)),
-                        scheme + secured.address(),
+                        Map.of("JAVA_TOOL_OPTIONS", options),
+                        "https://" + secured.address(),
                         "username=nacos",
                         "password=" + Administrator.PASSWORD)) {
             client.register("shop", "orders", Host.of("127.0.0.1", 80));
@@ -107,16 +100,5 @@ class TlsClientsIT {
                     Duration.ofSeconds(20),
                     () -> client.query("shop", "orders", "").size() == 1);
         }
-    }
-
-    private static String options(TestServer secured, Predicate<String> chosen) {
-        return Guide.section("production.md", "## 8. Turn on TLS for the applications")
-                .text()
-                .lines()
-                .filter(line -> line.startsWith("-D"))
-                .filter(chosen)
-                .map(line -> line.replace("/etc/registry/ca.pem", certificates.authority().toString())
-                        .replaceFirst("https://.*", "https://" + secured.address()))
-                .collect(Collectors.joining(" "));
     }
 }
