@@ -197,8 +197,7 @@ class ProductionIT {
         own.run("allow stock operate 'public:*:config/stock'; allow shop discover 'public:*:config/stock'");
         applications.run("rm -rf nacos .dubbo; echo -Ddubbo.application.metadata-type=remote >> stock.options");
         startDubbo();
-        assertThat(own.run("registry config list stock --json"))
-                .containsPattern("\"groupName\" *: *\"[0-9a-f]{32}\"");
+        assertThat(own.run("registry config list stock --json")).containsPattern("\"groupName\" *: *\"[0-9a-f]{32}\"");
         assertNothingWasDenied(MEMBERS);
     }
 
@@ -233,7 +232,9 @@ class ProductionIT {
         for (String user : List.of("prometheus", "greeter", "stock", "shop")) {
             String login = "--cacert ca.pem -u %1$s:$(cat %1$s.password) ".formatted(user);
             assertThat(status(own, login + "-G " + entry)).as(user).isEqualTo(user.equals("greeter") ? "200" : "403");
-            assertThat(status(own, login + entry + " -d content=other")).as(user).isEqualTo("403");
+            assertThat(status(own, login + entry + " -d content=other"))
+                    .as(user)
+                    .isEqualTo("403");
             assertThat(status(own, login + API + "/v1/ns/instance -d 'serviceName=other&ip=127.0.0.1&port=80'"))
                     .as(user)
                     .isEqualTo("403");

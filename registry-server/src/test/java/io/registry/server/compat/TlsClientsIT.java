@@ -78,8 +78,8 @@ class TlsClientsIT {
     void aClientLogsInWithTheOptionsOfTheManual(ClientVersion version) throws IOException {
         String options = Files.readAllLines(Path.of("../docs/production.md")).stream()
                 .filter(line -> line.startsWith("-D") && line.contains("tls."))
-                .map(line ->
-                        line.replace("/etc/registry/ca.pem", certificates.authority().toString()))
+                .map(line -> line.replace(
+                        "/etc/registry/ca.pem", certificates.authority().toString()))
                 .collect(Collectors.joining(" "));
         try (TestServer secured = TestServer.start(
                         "--registry.access.clients=required",

@@ -96,9 +96,9 @@ public final class VirtualHost implements AutoCloseable {
     /** Connects another host to this switch, with an address in a network of 24 bits. */
     public void connect(VirtualHost other, String address) {
         String port = "port" + address.substring(address.lastIndexOf('.') + 1);
-        Commands.run(("ip link add %s netns %d type veth peer name eth0 netns %d"
-                        .formatted(port, process.pid(), other.process.pid()))
-                .split(" "));
+        String cable = "ip link add %s netns %d type veth peer name eth0 netns %d"
+                .formatted(port, process.pid(), other.process.pid());
+        Commands.run(cable.split(" "));
         run("ip link set " + port + " master switch up");
         other.run("ip address add " + address + "/24 dev eth0; ip link set eth0 up");
     }
@@ -132,8 +132,8 @@ public final class VirtualHost implements AutoCloseable {
         try {
             Path output = exchange().resolve("output");
             Files.writeString(exchange().resolve("commands"), commands + "\n");
-            String failed = type("failed=false; . %1$s/commands < /dev/null > %1$s/output 2>&1; echo $failed"
-                    .formatted(EXCHANGE));
+            String failed = type(
+                    "failed=false; . %1$s/commands < /dev/null > %1$s/output 2>&1; echo $failed".formatted(EXCHANGE));
             assertThat(failed).as("the answer of %s to %s", this, commands).isIn("true", "false");
             String printed = new String(Files.readAllBytes(output), UTF_8);
             // A job in the background may still have it open.
