@@ -33,7 +33,7 @@ final class Wiretap {
     Wiretap(VirtualHost network, String name) {
         this.network = network;
         this.file = name + ".pcap";
-        network.run(("tcpdump -n -i switch -B 131072 -U -Z root -w %1$s/%2$s not port 22 2> %2$s.log & tap=$!")
+        network.run("tcpdump -n -i switch -B 131072 -U -Z root -w %1$s/%2$s not port 22 2> %2$s.log & tap=$!"
                 .formatted(VirtualHost.EXCHANGE, file));
         Await.until(
                 "tcpdump listens",
