@@ -141,6 +141,7 @@ final class ReplicatedState {
                 loop,
                 local.clock(),
                 distro,
+                raft::featureLevel,
                 threads.disk());
 
         pushMetrics = new PushMetrics(base.meters().registry());

@@ -13,12 +13,15 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceInterner;
 import io.registry.server.core.client.Publication;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,25 +31,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot format of ephemeral records: magic number, version, time, records and a checksum. Numbers are
- * big-endian; strings are length-prefixed UTF-8. A corrupt snapshot is rejected entirely.
+ * big-endian; strings are length-prefixed UTF-8. A corrupt snapshot is rejected entirely. From version 1.6.0 on, the
+ * whole file may be compressed with gzip.
  */
 final class SnapshotCodec {
 
     private static final int MAGIC = 0x52454753;
     private static final int VERSION = 1;
     private static final int TEXT_MAX = 1 << 20;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private SnapshotCodec() {}
 
-    /** Streams the records, so that the encoded snapshot is never fully in memory. */
-    static void encode(long writtenMillis, Collection<SavedRecord<ClientData>> records, OutputStream to)
+    /** Streams the records, so that the encoded snapshot is never fully in memory. Returns its size. */
+    static int encode(long writtenMillis, Collection<SavedRecord<ClientData>> records, OutputStream to)
             throws IOException {
         CheckedOutputStream sum = new CheckedOutputStream(to, new CRC32C());
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(sum, 1 << 16));
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(sum, BUFFER_BYTES));
         out.writeInt(MAGIC);
         out.writeInt(VERSION);
         out.writeLong(writtenMillis);
@@ -58,10 +66,69 @@ final class SnapshotCodec {
         out.flush();
         out.writeLong(sum.getChecksum().getValue());
         out.flush();
+        return out.size();
     }
 
-    /** Reads only the header. */
-    static long writtenMillis(DataInputStream in) throws IOException {
+    /** Like {@link #encode}, with gzip around it. Returns the size before compression. */
+    static int encodeCompressed(long writtenMillis, Collection<SavedRecord<ClientData>> records, OutputStream to)
+            throws IOException {
+        try (FastGzip gzip = new FastGzip(to)) {
+            int plainBytes = encode(writtenMillis, records, gzip);
+            gzip.finish();
+            return plainBytes;
+        }
+    }
+
+    /** Leaves its target open. */
+    private static final class FastGzip extends GZIPOutputStream {
+
+        FastGzip(OutputStream to) throws IOException {
+            super(to, BUFFER_BYTES);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+
+        @Override
+        public void close() {
+            def.end();
+        }
+    }
+
+    /** Reads only the header, and closes the stream. */
+    static long writtenMillis(InputStream stored) throws IOException {
+        try (stored;
+                DataInputStream in = plain(stored)) {
+            return header(in);
+        }
+    }
+
+    /** Reads the content twice, so that a damaged one allocates nothing, however much it expands. */
+    static List<SavedRecord<ClientData>> decode(byte[] stored) throws IOException {
+        try (DataInputStream in = plain(new ByteArrayInputStream(stored))) {
+            verify(in);
+        }
+        try (DataInputStream in = plain(new ByteArrayInputStream(stored))) {
+            header(in);
+            int count = in.readInt();
+            InstanceInterner interner = new InstanceInterner();
+            List<SavedRecord<ClientData>> records = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                long lease = in.readLong();
+                records.add(new SavedRecord<>(read(in, interner), Duration.ofMillis(lease)));
+            }
+            return records;
+        }
+    }
+
+    /** Decompresses a snapshot if it is compressed. */
+    private static DataInputStream plain(InputStream stored) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(stored));
+        in.mark(Short.BYTES);
+        boolean compressed = Short.reverseBytes(in.readShort()) == (short) GZIPInputStream.GZIP_MAGIC;
+        in.reset();
+        return compressed ? new DataInputStream(new BufferedInputStream(new GZIPInputStream(in, BUFFER_BYTES))) : in;
+    }
+
+    private static long header(DataInputStream in) throws IOException {
         int mark = in.readInt();
         if (mark != MAGIC) {
             throw new IOException("mark: " + Integer.toHexString(mark) + " (expected: a snapshot's)");
@@ -73,27 +140,18 @@ final class SnapshotCodec {
         return in.readLong();
     }
 
-    static List<SavedRecord<ClientData>> decode(byte[] content) throws IOException {
-        if (content.length < Integer.BYTES * 3 + Long.BYTES * 2) {
-            throw new IOException("length: " + content.length + " bytes (expected: a whole snapshot)");
-        }
+    private static void verify(DataInputStream in) throws IOException {
         CRC32C sum = new CRC32C();
-        sum.update(content, 0, content.length - Long.BYTES);
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(content));
-        writtenMillis(in);
-        int count = in.readInt();
-        DataInputStream trailer =
-                new DataInputStream(new ByteArrayInputStream(content, content.length - Long.BYTES, Long.BYTES));
-        if (trailer.readLong() != sum.getValue()) {
+        // The buffer begins with the last bytes that were read, which at the end are the checksum.
+        byte[] buffer = new byte[Long.BYTES + BUFFER_BYTES];
+        in.readFully(buffer, 0, Long.BYTES);
+        for (int read; (read = in.read(buffer, Long.BYTES, BUFFER_BYTES)) >= 0; ) {
+            sum.update(buffer, 0, read);
+            System.arraycopy(buffer, read, buffer, 0, Long.BYTES);
+        }
+        if (ByteBuffer.wrap(buffer).getLong() != sum.getValue()) {
             throw new IOException("checksum: differs (expected: that of the content)");
         }
-        InstanceInterner interner = new InstanceInterner();
-        List<SavedRecord<ClientData>> records = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            long lease = in.readLong();
-            records.add(new SavedRecord<>(read(in, interner), Duration.ofMillis(lease)));
-        }
-        return records;
     }
 
     private static void write(DataOutputStream out, DistroRecord<ClientData> record) throws IOException {

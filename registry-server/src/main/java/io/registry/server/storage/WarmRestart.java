@@ -9,6 +9,7 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.persistent.FeatureLevel;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -25,7 +26,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +50,10 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
      */
     private static final String RENEWAL = "ephemeral.snapshot.renewed";
 
-    /** Any change rewrites the whole file, so a large one is written less often: at about 4 MB/s on average. */
+    /**
+     * Any change rewrites the whole file, so a large one is written less often: at about 4 MB/s on average. That counts the
+     * bytes before compression, since they decide the CPU time of a write.
+     */
     private static final int BYTES_PER_MILLI = 4_000;
 
     /** After a longer outage, too many of the saved addresses may be dead or belong to other services. */
@@ -65,6 +71,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final DistroProtocol<ServiceKey, ClientData> distro;
+    private final IntSupplier featureLevel;
     private final Executor writer;
     private boolean begun;
     private long snapshotMillis;
@@ -82,7 +89,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     /** The snapshot that this process wrote last. Only the writer sets it. */
     private volatile @Nullable Written written;
 
-    private record Written(long millis, long checksum, long bytes) {}
+    private record Written(long millis, long checksum, long fileBytes, int plainBytes) {}
 
     private record Renewal(long wallMillis, long savedMillis) {}
 
@@ -93,6 +100,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
      *
      * @param interval how long changes are batched
      * @param lease how long loaded records stay listed
+     * @param featureLevel supplies the committed level, on any thread
      * @param writer a serial executor that may block
      */
     public WarmRestart(
@@ -102,6 +110,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             RegistryLoop loop,
             DistroClock clock,
             DistroProtocol<ServiceKey, ClientData> distro,
+            IntSupplier featureLevel,
             Executor writer) {
         this.file = directory.resolve(FILE);
         this.renewal = directory.resolve(RENEWAL);
@@ -110,6 +119,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         this.loop = loop;
         this.clock = clock;
         this.distro = distro;
+        this.featureLevel = featureLevel;
         this.writer = writer;
     }
 
@@ -122,7 +132,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         List<SavedRecord<ClientData>> records;
         try {
             // Check the age before reading the file, which may be as large as the heap.
-            Renewal renewed = renewal(writtenMillis());
+            Renewal renewed = renewal(SnapshotCodec.writtenMillis(Files.newInputStream(file)));
             age = clock.wallMillis() - renewed.wallMillis();
             // The last renewal can precede the outage by half a lease and an interval.
             Duration ageMax = OUTAGE_MAX.plus(lease.dividedBy(2)).plus(interval);
@@ -133,9 +143,12 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             records = SnapshotCodec.decode(Files.readAllBytes(file));
             savedMillis = renewed.savedMillis();
         } catch (IOException | RuntimeException e) {
+            String cause = e instanceof EOFException
+                    ? "length: " + Files.size(file) + " bytes (expected: a whole snapshot)"
+                    : e.getMessage();
             Path aside = file.resolveSibling(FILE + ".damaged");
             Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
-            LOG.warn("snapshot damaged, set aside; starting without it: file={} cause={}", aside, e.getMessage());
+            LOG.warn("snapshot damaged, set aside; starting without it: file={} cause={}", aside, cause);
             return List.of();
         }
         LOG.info(
@@ -149,14 +162,6 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             loop.post(this::markChanged);
         }
         return records;
-    }
-
-    private long writtenMillis() throws IOException {
-        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
-            return SnapshotCodec.writtenMillis(in);
-        } catch (EOFException e) {
-            throw new IOException("length: " + Files.size(file) + " bytes (expected: a whole snapshot)", e);
-        }
     }
 
     /** Ignores a renewal that is damaged or belongs to another snapshot. */
@@ -227,7 +232,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private boolean isDue(long ageMillis) {
         Written last = written;
         return ageMillis >= lease.toMillis() / 2
-                || (changed && (last == null || ageMillis >= last.bytes() / BYTES_PER_MILLI));
+                || (changed && (last == null || ageMillis >= last.plainBytes() / BYTES_PER_MILLI));
     }
 
     /** Writes the final snapshot at shutdown and waits until it is on disk. */
@@ -259,9 +264,17 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             long checksum = checksum(records);
             Written last = written;
             long bytes = Files.exists(file) ? Files.size(file) : 0;
-            if (!mayRenew || last == null || last.checksum() != checksum || last.bytes() != bytes) {
-                AtomicFile.write(file, out -> SnapshotCodec.encode(now, records, out));
-                last = new Written(now, checksum, Files.size(file));
+            if (!mayRenew || last == null || last.checksum() != checksum || last.fileBytes() != bytes) {
+                // Earlier versions would take a compressed file for a damaged one.
+                boolean compress = featureLevel.getAsInt() >= FeatureLevel.VERSION_1_6;
+                AtomicInteger plainBytes = new AtomicInteger();
+                AtomicFile.write(
+                        file,
+                        out -> plainBytes.set(
+                                compress
+                                        ? SnapshotCodec.encodeCompressed(now, records, out)
+                                        : SnapshotCodec.encode(now, records, out)));
+                last = new Written(now, checksum, Files.size(file), plainBytes.get());
                 written = last;
             }
             ByteBuffer times = ByteBuffer.allocate(3 * Long.BYTES);

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.compat.driver.Host;
 import io.registry.server.console.AdminApi;
 import io.registry.server.testkit.Await;
+import io.registry.server.testkit.SavedInstances;
 import io.registry.server.testkit.TestServer;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -198,14 +195,6 @@ abstract class RestartContract {
     }
 
     private void awaitOnDisk(String service) {
-        Await.until("on disk: " + service, SOON, () -> {
-            try {
-                Path snapshot = server.dataDirectory().resolve("ephemeral.snapshot");
-                return Files.exists(snapshot)
-                        && new String(Files.readAllBytes(snapshot), StandardCharsets.ISO_8859_1).contains(service);
-            } catch (IOException e) {
-                return false;
-            }
-        });
+        Await.until("on disk: " + service, SOON, () -> SavedInstances.contain(server.dataDirectory(), service));
     }
 }

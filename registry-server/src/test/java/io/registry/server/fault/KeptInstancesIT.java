@@ -6,14 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.SavedInstances;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -119,12 +115,6 @@ class KeptInstancesIT {
     }
 
     private boolean hasSaved(TestServer member) {
-        Path snapshot = member.dataDirectory().resolve("ephemeral.snapshot");
-        try {
-            return Files.exists(snapshot)
-                    && Files.readString(snapshot, StandardCharsets.ISO_8859_1).contains(service);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return SavedInstances.contain(member.dataDirectory(), service);
     }
 }

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.SavedInstances;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,8 +131,7 @@ class LateMemberIT {
     }
 
     private static boolean hasSaved(TestServer member, String text) {
-        return new String(read(member, "ephemeral.snapshot"), StandardCharsets.ISO_8859_1).contains(text)
-                && renewedMillis(member) > 0;
+        return SavedInstances.contain(member.dataDirectory(), text) && renewedMillis(member) > 0;
     }
 
     private static long renewedMillis(TestServer member) {

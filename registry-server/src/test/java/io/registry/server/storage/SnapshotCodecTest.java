@@ -1,7 +1,9 @@
 package io.registry.server.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 
+import com.sun.management.ThreadMXBean;
 import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.SavedRecord;
@@ -19,13 +21,15 @@ import io.registry.server.core.client.Publication;
 import io.registry.server.testkit.RandomText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,8 +64,7 @@ class SnapshotCodecTest {
         assertThat(written.size()).isGreaterThan(1_000_000);
         assertThat(written.longest).isLessThanOrEqualTo(1 << 16);
         byte[] bytes = written.toByteArray();
-        assertThat(SnapshotCodec.writtenMillis(new DataInputStream(new ByteArrayInputStream(bytes))))
-                .isEqualTo(7);
+        assertThat(SnapshotCodec.writtenMillis(new ByteArrayInputStream(bytes))).isEqualTo(7);
         List<SavedRecord<ClientData>> read = SnapshotCodec.decode(bytes);
         assertThat(read)
                 .extracting(kept -> kept.record().client())
@@ -105,6 +108,64 @@ class SnapshotCodecTest {
         List<SavedRecord<ClientData>> read = SnapshotCodec.decode(written.toByteArray());
         assertThat(read).isEqualTo(records);
         assertThat(read.toString()).as("instances and orders too").isEqualTo(records.toString());
+    }
+
+    @Test
+    void aCompressedSnapshotIsThePlainOneInGzip() throws IOException {
+        List<SavedRecord<ClientData>> records = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            records.add(new SavedRecord<>(record(i), Duration.ofSeconds(i)));
+        }
+        ByteArrayOutputStream plain = new ByteArrayOutputStream();
+        SnapshotCodec.encode(7, records, plain);
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+
+        int plainBytes = SnapshotCodec.encodeCompressed(7, records, compressed);
+
+        byte[] stored = compressed.toByteArray();
+        assertThat(plainBytes).isEqualTo(plain.size()).isGreaterThan(6 * stored.length);
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(stored)).readAllBytes())
+                .isEqualTo(plain.toByteArray());
+        assertThat(SnapshotCodec.writtenMillis(new ByteArrayInputStream(stored)))
+                .isEqualTo(7);
+        assertThat(SnapshotCodec.decode(stored)).isEqualTo(records);
+    }
+
+    @Test
+    void noFlippedBitOfACompressedSnapshotChangesARecord() throws IOException {
+        List<SavedRecord<ClientData>> records = List.of(new SavedRecord<>(record(1), Duration.ofSeconds(6)));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        SnapshotCodec.encodeCompressed(7, records, out);
+        int rejected = 0;
+
+        for (int bit = 0; bit < out.size() * Byte.SIZE; bit++) {
+            byte[] damaged = out.toByteArray();
+            damaged[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            try {
+                // Some bits of gzip's header and blocks mean nothing.
+                assertThat(SnapshotCodec.decode(damaged)).isEqualTo(records);
+            } catch (IOException e) {
+                rejected++;
+            }
+        }
+
+        assertThat(rejected).isGreaterThan(out.size() * Byte.SIZE / 2);
+    }
+
+    @Test
+    void aDamagedSnapshotThatExpandsIsRejectedWithoutBeingHeld() throws IOException {
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(stored)) {
+            SnapshotCodec.encode(7, List.of(), gzip);
+            gzip.write(new byte[16 << 20]);
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        IOException failure = catchIOException(() -> SnapshotCodec.decode(stored.toByteArray()));
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 << 20);
+        assertThat(failure).hasMessageStartingWith("checksum: differs");
     }
 
     private static DistroRecord<ClientData> record(Random random) {

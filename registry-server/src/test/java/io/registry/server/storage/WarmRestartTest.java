@@ -10,6 +10,8 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.HeartbeatResult;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.testkit.SavedInstances;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,6 +35,7 @@ class WarmRestartTest {
     private Path directory;
 
     private final ServiceKey orders = service("orders");
+    private int level = FeatureLevel.SUPPORTED;
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 60})
@@ -188,11 +191,30 @@ class WarmRestartTest {
     }
 
     @Test
-    void aLargeSnapshotIsRewrittenLessOften() throws IOException {
+    void theSnapshotIsPlainUntilTheUpgradeIsFinalized() throws IOException {
+        level = FeatureLevel.HISTORY_KINDS;
+        CoreFixture core = idleNode();
+        assertThat(SavedInstances.areCompressed(directory)).isFalse();
+        assertThat(loadAt(LEASE)).hasSize(1);
+
+        level = FeatureLevel.VERSION_1_6;
+        assertThat(loadAt(LEASE)).hasSize(1);
+        register(core.connect("second"), core, 81);
+        core.time.advance(Duration.ofSeconds(10));
+
+        assertThat(SavedInstances.areCompressed(directory)).isTrue();
+        assertThat(loadAt(LEASE)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
+    void aLargeSnapshotIsRewrittenLessOften(int committed) throws IOException {
+        level = committed;
         CoreFixture core = new CoreFixture();
         Duration interval = Duration.ofMillis(1);
-        core.witness = new WarmRestart(directory, interval, LEASE, core.loop, core.time, core.distro, Runnable::run);
-        // About 60 KB, which is worth 15 of these intervals.
+        core.witness = new WarmRestart(
+                directory, interval, LEASE, core.loop, core.time, core.distro, () -> level, Runnable::run);
+        // About 60 KB before compression, which is worth 15 of these intervals.
         for (int port = 1; port <= 50; port++) {
             var large = instance("10.0.0.1", port).with(1, true, Map.of("text", "x".repeat(1000)));
             core.operators
@@ -281,8 +303,10 @@ class WarmRestartTest {
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
     }
 
-    @Test
-    void aDamagedFileIsSetAsideAndTheStartGoesOn() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
+    void aDamagedFileIsSetAsideAndTheStartGoesOn(int committed) throws IOException {
+        level = committed;
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -299,8 +323,10 @@ class WarmRestartTest {
         assertThat(file).doesNotExist();
     }
 
-    @Test
-    void aFileThatIsCutOffAnywhereIsSetAside() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
+    void aFileThatIsCutOffAnywhereIsSetAside(int committed) throws IOException {
+        level = committed;
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -329,8 +355,10 @@ class WarmRestartTest {
         assertThat(after.shown(orders)).isEmpty();
     }
 
-    @Test
-    void aFileThatIsTooOldIsNotRead() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
+    void aFileThatIsTooOldIsNotRead(int committed) throws IOException {
+        level = committed;
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -348,7 +376,14 @@ class WarmRestartTest {
 
     private WarmRestart keeper(CoreFixture core) {
         return new WarmRestart(
-                directory, Duration.ofSeconds(10), LEASE, core.loop, core.time, core.distro, Runnable::run);
+                directory,
+                Duration.ofSeconds(10),
+                LEASE,
+                core.loop,
+                core.time,
+                core.distro,
+                () -> level,
+                Runnable::run);
     }
 
     private void register(CoreFixture.Receiver client, CoreFixture core, int port) {

@@ -55,7 +55,7 @@ public final class FeatureLevel {
     /** {@link HistoryRules#LEVEL_12}: versions of Dubbo's generated entries and of deleted entries are evicted first. */
     public static final int HISTORY_KINDS = 12;
 
-    /** {@link HistoryRules#LEVEL_13}: the latest deletions stay in a full history. */
+    /** {@link HistoryRules#LEVEL_13}: the latest deletions stay in a full history. The saved instances are compressed. */
     public static final int VERSION_1_6 = 13;
 
     /** The highest level that this server supports. */

@@ -7,9 +7,9 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.Message;
 import io.registry.server.testkit.NamingClient;
+import io.registry.server.testkit.SavedInstances;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,14 +151,10 @@ class WarmRestartIT {
     }
 
     private void awaitSnapshotOf(String service) {
-        Await.until("snapshot with " + service, Duration.ofSeconds(20), () -> {
-            try {
-                return Files.exists(snapshot())
-                        && new String(Files.readAllBytes(snapshot()), StandardCharsets.ISO_8859_1).contains(service);
-            } catch (IOException e) {
-                return false;
-            }
-        });
+        Await.until(
+                "snapshot with " + service,
+                Duration.ofSeconds(20),
+                () -> SavedInstances.contain(server.dataDirectory(), service));
     }
 
     private Path snapshot() {
