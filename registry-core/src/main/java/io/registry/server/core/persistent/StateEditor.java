@@ -170,7 +170,7 @@ final class StateEditor {
                         : newest != null
                                 ? ownTime ? newest.changedMillis() : newest.atMillis()
                                 : state.history().marks().forgotten().getOrDefault(key.namespace(), 0L));
-        ConfigEntry after = content == null ? null : content.sharingText(before).written(before, at, context.writeId());
+        ConfigEntry after = content == null ? null : content.written(before, at, context.writeId());
         PersistentChange change = putConfig(key, after);
         if (!dryRun) {
             ConfigEntry kept = Objects.requireNonNull(before == null ? after : before);
@@ -219,8 +219,7 @@ final class StateEditor {
         ConfigEntry earlier = before == null ? null : before.entry();
         GrayRelease after = content == null
                 ? null
-                : new GrayRelease(
-                        content.rule(), content.entry().sharingText(earlier).written(earlier, at, context.writeId()));
+                : new GrayRelease(content.rule(), content.entry().written(earlier, at, context.writeId()));
         setGray(
                 key,
                 after == null

@@ -9,8 +9,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the versions of a snapshot to a state, so that equal texts of one entry share their memory. The snapshot groups the
- * versions by entry, and has them after all entries and gray releases.
+ * Adds the versions of a snapshot to a state, so that the texts of one entry share their memory as they did when they were
+ * written. The snapshot groups the versions by entry, and has them after all entries and gray releases.
  */
 final class VersionLoader implements BiConsumer<Long, ConfigVersion> {
 
@@ -21,6 +21,9 @@ final class VersionLoader implements BiConsumer<Long, ConfigVersion> {
 
     /** The texts of that entry, by MD5. */
     private final Map<String, ConfigEntry> texts = new HashMap<>();
+
+    /** Its version that was read last, or at first its present content. */
+    private @Nullable ConfigEntry previous;
 
     VersionLoader(PersistentState.Builder state) {
         this.state = state;
@@ -35,12 +38,15 @@ final class VersionLoader implements BiConsumer<Long, ConfigVersion> {
                     .of(key)
                     .all()
                     .forEach(release -> texts.put(release.entry().md5(), release.entry()));
-            ConfigEntry current = state.configuration.get(key);
-            if (current != null) {
-                texts.put(current.md5(), current);
+            previous = state.configuration.get(key);
+            if (previous != null) {
+                texts.put(previous.md5(), previous);
             }
         }
-        ConfigEntry same = texts.putIfAbsent(version.entry().md5(), version.entry());
-        state.history = state.history.plus(version.sharing(key, same));
+        ConfigEntry same = texts.get(version.entry().md5());
+        ConfigVersion shared = version.sharing(key, same == null ? previous : same);
+        previous = shared.entry();
+        texts.putIfAbsent(previous.md5(), previous);
+        state.history = state.history.plus(shared);
     }
 }

@@ -29,7 +29,7 @@ public record ConfigEdit(
     /** Returns the edited content, with the times and ids of a new entry. */
     public ConfigEntry applyTo(@Nullable ConfigEntry before, WriteContext context) {
         return new ConfigEntry(
-                text,
+                before == null ? new ChunkedText(text) : before.content().edited(text),
                 md5,
                 typeAfter(before),
                 encryptedDataKey,

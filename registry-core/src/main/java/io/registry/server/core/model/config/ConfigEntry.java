@@ -128,12 +128,12 @@ public record ConfigEntry(
         return written(version.entry(), version.atMillis(), writeId);
     }
 
-    /** Returns an equal entry, which holds no text of its own if the other has the same. */
+    /** Returns an equal entry, whose text shares memory with that of the other as far as they are alike. */
     public ConfigEntry sharingText(@Nullable ConfigEntry other) {
-        return other == null || !content.equals(other.content)
+        return other == null
                 ? this
                 : new ConfigEntry(
-                        other.content,
+                        other.content.edited(text()),
                         md5,
                         type,
                         encryptedDataKey,
