@@ -1,6 +1,7 @@
 package io.registry.server.core.client;
 
 import io.registry.api.model.Instance;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -35,13 +36,8 @@ public final class InstanceInterner {
 
     /** The map must be immutable, as that of an {@link Instance} is. */
     public Map<String, String> metadata(Map<String, String> metadata) {
-        if (metadata.isEmpty() || metadata.size() > PAIRS_MAX) {
+        if (metadata.isEmpty() || isLarge(metadata)) {
             return metadata;
-        }
-        for (Map.Entry<String, String> pair : metadata.entrySet()) {
-            if (pair.getKey().length() > TEXT_MAX || pair.getValue().length() > TEXT_MAX) {
-                return metadata;
-            }
         }
         int slot = slot(metadata.hashCode());
         // Map.equals ignores the order of entries, but clients see it.
@@ -50,6 +46,25 @@ public final class InstanceInterner {
         }
         parts[slot] = new Shape(metadata);
         return metadata;
+    }
+
+    private static boolean isLarge(Map<String, String> metadata) {
+        if (metadata.size() > PAIRS_MAX) {
+            return true;
+        }
+        for (Map.Entry<String, String> pair : metadata.entrySet()) {
+            if (pair.getKey().length() > TEXT_MAX || pair.getValue().length() > TEXT_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Large metadata, such as Dubbo's, differ as a whole, but their keys and most of their values do not. */
+    private Map<String, String> texts(Map<String, String> metadata) {
+        Map<String, String> shared = new LinkedHashMap<>();
+        metadata.forEach((key, value) -> shared.put(text(key), text(value)));
+        return shared;
     }
 
     public Instance instance(Instance read) {
@@ -62,7 +77,7 @@ public final class InstanceInterner {
                 read.enabled(),
                 read.ephemeral(),
                 text(read.cluster()),
-                metadata(read.metadata()),
+                isLarge(read.metadata()) ? texts(read.metadata()) : metadata(read.metadata()),
                 read.service());
     }
 

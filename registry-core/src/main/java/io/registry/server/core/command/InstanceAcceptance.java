@@ -55,16 +55,16 @@ public final class InstanceAcceptance {
         if (id.isEmpty() && !simple) {
             id = next() + "#" + instance.cluster() + "#" + service.groupedName();
         }
-        return new Instance(
+        return shared.instance(new Instance(
                 id,
-                shared.text(instance.ip()),
+                instance.ip(),
                 instance.port(),
                 instance.weight(),
                 instance.healthy(),
                 instance.enabled(),
                 instance.ephemeral(),
-                shared.text(instance.cluster()),
-                shared.metadata(instance.metadata()));
+                instance.cluster(),
+                instance.metadata()));
     }
 
     /** Checks the fields that a caller also sends with a heartbeat or an update of a registered instance. */

@@ -148,10 +148,17 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         }
         Subscribed of = subscribed == null ? new Subscribed(client) : subscribed;
         clients.put(client, of);
-        Listener listener = new Listener(of, named, view);
-        of.entries.put(named.key(), listener);
-        byKey.computeIfAbsent(named.key(), key -> new LinkedHashMap<>()).put(client, listener);
+        Map<ClientId, Listener> ofKey = byKey.computeIfAbsent(named.key(), key -> new LinkedHashMap<>());
+        Listener listener = new Listener(of, shared(named, ofKey.values()), view);
+        of.entries.put(listener.named.key(), listener);
+        ofKey.put(client, listener);
         noteRejection(listener);
+    }
+
+    /** Returns an equal name, if possible that of another listener, which saves the memory of its strings. */
+    private static Named shared(Named named, Collection<Listener> others) {
+        Named first = others.isEmpty() ? named : others.iterator().next().named;
+        return first.equals(named) ? first : named;
     }
 
     private void noteRejection(Listener listener) {

@@ -69,6 +69,25 @@ class ConfigListenersTest {
     }
 
     @Test
+    void listenersOfOneEntryAreNotifiedInTheirOwnSpellingOfItsNamespace() {
+        List<String> tenants = List.of("", "public", "");
+        List<CoreFixture.Receiver> clients =
+                IntStream.range(0, 3).mapToObj(i -> core.connect("c" + i)).toList();
+        for (int i = 0; i < 3; i++) {
+            listeners
+                    .listen(clients.get(i).client, Map.of(new ConfigListeners.Named(KEY, tenants.get(i)), holding("")))
+                    .toCompletableFuture()
+                    .join();
+        }
+
+        publish(KEY, "text");
+
+        assertThat(clients)
+                .map(client -> ((Push.Config) client.pushes.get(0)).entry().tenant())
+                .isEqualTo(tenants);
+    }
+
+    @Test
     void listenersAndWatchesEndWithTheirConnection() {
         CoreFixture.Receiver client = watch(listen(core.connect("1"), ""), "public>>G>>*");
 
