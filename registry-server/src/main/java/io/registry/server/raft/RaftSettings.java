@@ -41,7 +41,8 @@ final class RaftSettings {
         // An entry with its length and its checksum has to fit.
         RaftServerConfigKeys.Log.setWriteBufferSize(
                 properties, SizeInBytes.valueOf(LogSizes.ENTRY_BYTES_MAX + (64 << 10)));
-        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+        // The heap holds the entries of the open segment and of one more. Older ones are read from disk.
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         // LogFiles has already truncated a torn tail, so remaining corruption must not be skipped.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
