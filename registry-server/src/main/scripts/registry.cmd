@@ -36,6 +36,10 @@ if "%FIRST:~0,2%"=="--" if not "%FIRST:.=%"=="%FIRST%" goto server
 
 rem A command stays in the caller's directory, and ends before the optimizing compiler pays off.
 set "OPTIONS=%OPTIONS% -XX:TieredStopAtLevel=1"
+rem It must not start the server's agents. Only delayed expansion is safe with every sign in these variables.
+setlocal EnableDelayedExpansion
+for %%v in (JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS) do if defined %%v call :ignore_server_options %%v
+setlocal DisableDelayedExpansion
 goto run
 
 :server
@@ -71,6 +75,16 @@ set "STATUS=1"
 rem After a double click, the window would close with the error. Ctrl+C gives the status 130.
 if "%~1"=="" if not "%STATUS%"=="0" if not "%STATUS%"=="130" pause
 exit /b %STATUS%
+
+rem Turns these options in a variable into system properties that nothing reads, as the script "registry" does.
+:ignore_server_options
+for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) do call :ignore %1 %%o
+for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc) do call :ignore %1 %%o
+exit /b
+
+:ignore
+set "%1=!%1:%2=-Dignored%2!"
+exit /b
 
 rem Sets VERSION, and SERVER_VM if the JVM has the optimizing compiler. An agent must not take this JVM for a server.
 :ask_java

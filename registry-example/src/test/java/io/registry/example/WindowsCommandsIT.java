@@ -29,6 +29,21 @@ class WindowsCommandsIT extends OnWindows {
         }
     }
 
+    /** Each of these agents would end the JVM, as one does whose port the server has. */
+    @Test
+    void aCommandIgnoresTheAgentsOfTheServerAndKeepsOtherOptions() throws IOException {
+        String output = windows.run(
+                "set JAVA_TOOL_OPTIONS=-Dcom.sun.management.jmxremote.port=8848 -Dfirst=\"a & b!\"",
+                "set JDK_JAVA_OPTIONS=\"-javaagent:C:\\no such\\agent.jar\" \"-Dsecond=c d\"",
+                "set \"_JAVA_OPTIONS=-Dthird=e|f -agentpath:C:\\none.dll\"",
+                "set JAVA_OPTS=-agentlib:none -XshowSettings:properties \"-Dfourth=g h\"",
+                REGISTRY + "--version");
+
+        assertThat(output)
+                .contains("first = a & b!", "second = c d", "third = e|f", "fourth = g h")
+                .contains("registry-server " + VERSION);
+    }
+
     @Test
     void aConsoleTakesAndShowsChineseText() throws IOException {
         registry("config put G/typed --text \"超时时间: 3\"");

@@ -213,6 +213,31 @@ class StartScriptTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "JAVA_OPTS"})
+    void aCommandKeepsAllOptionsButThoseThatWatchTheServer(String variable) {
+        List<String> watching = List.of(
+                "-javaagent:exporter.jar=9404:rules.yaml",
+                "-agentlib:jdwp=transport=dt_socket,server=y,address=5005",
+                "-agentpath:/opt/profiler.so",
+                "-Xrunjdwp:transport=dt_socket,server=y,address=5005",
+                "-Dcom.sun.management.jmxremote.port=9010",
+                "-XX:StartFlightRecording=filename=server.jfr",
+                "-Xlog:gc:gc.log",
+                "-Xloggc:gc.log",
+                "-verbose:gc");
+        String others = " -Djavax.net.ssl.trustStore=\"/my files/ca\" -Dx=$(false)\\d&| -Xbootclasspath/a:/my-javaagent:/b";
+        String all = String.join(" ", watching) + others;
+        variables.put(variable, all);
+
+        Run command = run("status");
+        Run server = run(REHEARSAL);
+
+        assertThat(command.arguments() + command.err())
+                .contains("-Dignored" + String.join(" -Dignored", watching) + others);
+        assertThat(server.arguments() + server.err()).contains(all);
+    }
+
     @Test
     void anUnpackedJarIsNotCopied() throws Exception {
         Files.createFile(Files.createDirectory(installed.resolve("lib")).resolve("registry-distro-1.jar"));
