@@ -85,6 +85,9 @@ final class NacosAccess {
         } else if (enabled.isPresent()) {
             withoutLogin("open", ENABLE, operators);
         } else {
+            nacos.warn(ENABLE + ": not set, so unlike in Nacos 3.3 clients need no login, and anybody may register"
+                    + " and remove instances, and read and change configuration (expected: true, or false if that is"
+                    + " intended)");
             withoutLogin("report", "the absence of " + ENABLE, operators);
         }
     }

@@ -144,6 +144,25 @@ class NacosVariablesTest {
         assertThat(start(variables).login()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "MODE=standalone, true",
+        "NACOS_AUTH_ADMIN_ENABLE=true;NACOS_AUTH_CONSOLE_ENABLE=true, true",
+        "NACOS_AUTH_ADMIN_ENABLE=false;NACOS_AUTH_CONSOLE_ENABLE=false, true",
+        "NACOS_AUTH_ENABLE=false, false",
+        "NACOS_AUTH_ENABLE=true, false",
+        "NACOS_CORE_AUTH_ENABLED=true, false",
+        "REGISTRY_ACCESS_CLIENTS=report, false"
+    })
+    void clientsThatNeedNoLoginCauseAWarningUnlessThatWasChosen(String variables, boolean warned) {
+        List<String> warnings = start(KEYS, variables).warnings();
+
+        assertThat(warnings)
+                .filteredOn(line ->
+                        line.startsWith("NACOS_AUTH_ENABLE: not set, so unlike in Nacos 3.3 clients need no login"))
+                .hasSize(warned ? 1 : 0);
+    }
+
     @Test
     void operatorsLogInWhereAVariableSaysSo() {
         Start start = start("NACOS_AUTH_ENABLE=false;NACOS_AUTH_ADMIN_ENABLE=true");
