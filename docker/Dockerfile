@@ -61,6 +61,7 @@ RUN JAVA_HOME=/opt/java/openjdk LANG=C.UTF-8 \
  && rm -r /tmp/*
 
 # By BASE_DIR, the script and the server know that variables such as MODE are meant for them.
+# With a fixed threshold, the C library returns large blocks to the system. Otherwise it would keep freed network buffers.
 ENV JAVA_HOME=/opt/java/openjdk \
     PATH=/opt/java/openjdk/bin:$PATH \
     LANG=C.UTF-8 \
@@ -68,6 +69,7 @@ ENV JAVA_HOME=/opt/java/openjdk \
     BASE_DIR=/home/nacos \
     REGISTRY_DATA_DIR=/data \
     REGISTRY_PROBES_READY_FILE=/dev/shm/registry-ready \
+    MALLOC_MMAP_THRESHOLD_=131072 \
     JAVA_OPTS="-XX:MaxRAMPercentage=60"
 
 LABEL org.opencontainers.image.title=registry-server org.opencontainers.image.licenses=Apache-2.0

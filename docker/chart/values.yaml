@@ -22,6 +22,7 @@ storage:
   size: 2Gi
   className: ""
 
+# The server needs 1.25 times its heap plus 250 MB, and warns at its start if the memory limit is lower.
 resources:
   requests: {cpu: 500m, memory: 768Mi}
   limits: {memory: 1Gi}

@@ -1,6 +1,7 @@
 package io.registry.server.boot;
 
 import io.registry.server.settings.Machine;
+import io.registry.server.settings.ProcessMemory;
 import io.registry.server.settings.RegistryProperties;
 import io.registry.server.settings.SecretText;
 import io.registry.server.settings.Settings;
@@ -52,6 +53,7 @@ final class StartCheck implements ApplicationListener<ApplicationEnvironmentPrep
             settings.warnings().forEach(LOG::warn);
             ofSpring.forEach(LOG::warn);
             OpenFiles.warning(properties).ifPresent(LOG::warn);
+            ProcessMemory.ofThisJvm(properties.heap()).warning().ifPresent(LOG::warn);
             checkContextPath(environment.getProperty(CONTEXT_PATH, ""));
         }
         Map<String, Object> derived = new HashMap<>();
