@@ -226,7 +226,8 @@ class StartScriptTest {
                 "-Xlog:gc:gc.log",
                 "-Xloggc:gc.log",
                 "-verbose:gc");
-        String others = " -Djavax.net.ssl.trustStore=\"/my files/ca\" -Dx=$(false)\\d&| -Xbootclasspath/a:/my-javaagent:/b";
+        String others =
+                " -Djavax.net.ssl.trustStore=\"/my files/ca\" -Dx=$(false)\\d&| -Xbootclasspath/a:/my-javaagent:/b";
         String all = String.join(" ", watching) + others;
         variables.put(variable, all);
 
