@@ -65,13 +65,14 @@ public record GrpcConfig(
      *
      * @param connectionBytesMax incomplete inbound messages of one connection; must exceed the message limit
      * @param allBytesMax incomplete inbound messages of all connections; at least {@code connectionBytesMax}
-     * @param outboundBytesMax unread large messages to all connections; short responses may take as much again
+     * @param outboundBytesMax large responses that wait for their turn; unread short responses may take as much again
+     * @param inFlightBytesMax unread large messages to all connections
      */
-    public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax) {
+    public record Unfinished(int connectionBytesMax, int allBytesMax, long outboundBytesMax, long inFlightBytesMax) {
 
         /** Fits three messages of maximum size per connection, and is a small part of the smallest sensible heap. */
         public static final Unfinished DEFAULTS =
-                new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024, 256L * 1024 * 1024);
+                new Unfinished(32 * 1024 * 1024, 64 * 1024 * 1024, 256L * 1024 * 1024, 256L * 1024 * 1024);
     }
 
     /**

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * it.
  *
  * <p>A message of any size is admitted while the total is below the limit. Otherwise the sender waits for a callback.
- * Responses that wait keep their bodies meanwhile, and may take as much again. {@link IdleWatch} closes connections that keep others waiting.
+ * Responses that wait keep their bodies meanwhile, under a limit of their own. {@link IdleWatch} closes connections that keep others waiting.
  *
  * <p><b>Threading</b>: any thread. The lock guards the waiters and the queued bodies; callbacks run outside it.
  */
@@ -35,13 +35,15 @@ final class OutboundBudget {
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
     private final long bytesMax;
+    private final long queuedBytesMax;
     private final AtomicLong bytes = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private final SharedArrays queued = new SharedArrays();
 
-    OutboundBudget(long bytesMax) {
+    OutboundBudget(long bytesMax, long queuedBytesMax) {
         this.bytesMax = bytesMax;
+        this.queuedBytesMax = queuedBytesMax;
     }
 
     /**
@@ -68,7 +70,7 @@ final class OutboundBudget {
     boolean isExhausted() {
         lock.lock();
         try {
-            return !hasRoom() || queued.bytes() >= bytesMax;
+            return !hasRoom() || queued.bytes() >= queuedBytesMax;
         } finally {
             lock.unlock();
         }
@@ -78,7 +80,7 @@ final class OutboundBudget {
     boolean queue(List<byte[]> body) {
         lock.lock();
         try {
-            boolean admitted = queued.bytes() < bytesMax;
+            boolean admitted = queued.bytes() < queuedBytesMax;
             if (admitted) {
                 queued.add(body);
             }

@@ -133,7 +133,9 @@ public final class SdkServer {
         ConnectionManager manager = new ConnectionManager(
                 limits,
                 trustedProxies,
-                new OutboundBudget(config.unfinished().outboundBytesMax()),
+                new OutboundBudget(
+                        config.unfinished().inFlightBytesMax(),
+                        config.unfinished().outboundBytesMax()),
                 connections,
                 counters,
                 sockets,

@@ -90,7 +90,11 @@ final class GrpcSettings {
                 DataSize.ofMegabytes(32),
                 DataSize.ofKilobytes(8),
                 DataSize.ofMegabytes(1024));
-        return new GrpcConfig.Unfinished(perConnection, all, heap.grpcOutbound());
+        return new GrpcConfig.Unfinished(
+                perConnection,
+                all,
+                heap.grpcOutbound(),
+                ProcessMemory.ofThisJvm(heap).grpcInFlight());
     }
 
     /** The longest message must fit into the buffer of its connection, even if it arrives in small frames. */

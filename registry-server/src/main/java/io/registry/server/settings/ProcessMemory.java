@@ -44,6 +44,11 @@ public record ProcessMemory(HeapShares heap, long limitBytes) {
         return heap.heapBytes() + heap.heapBytes() / 4 + FIXED_BYTES;
     }
 
+    /** The memory for large gRPC messages that clients have not read yet. With less of it, further ones only wait longer. */
+    long grpcInFlight() {
+        return Math.min(heap.grpcOutbound(), Math.max(heap.heapBytes() / 16, limitBytes - neededBytes()));
+    }
+
     public Optional<String> warning() {
         if (neededBytes() <= limitBytes) {
             return Optional.empty();

@@ -60,7 +60,7 @@ final class GrpcFixture {
         manager = new ConnectionManager(
                 limits,
                 IpNetworks.of(List.of(trustedProxies)),
-                new OutboundBudget(1 << 20),
+                new OutboundBudget(1 << 20, 1 << 20),
                 core.operators.connections(),
                 counters,
                 new Closing(),

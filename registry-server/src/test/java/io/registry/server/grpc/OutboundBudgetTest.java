@@ -99,12 +99,22 @@ class OutboundBudgetTest {
 
     @Test
     void unreadTimeStartsAtTheFirstCheck() {
-        OutboundResponses answers = new OutboundResponses(new OutboundBudget(1), Runnable::run);
+        OutboundResponses answers = new OutboundResponses(new OutboundBudget(1, 1), Runnable::run);
         answers.begin().send(megabyte(), () -> {});
 
         assertThat(answers.unreadNanos(Duration.ofHours(1).toNanos())).isZero();
         assertThat(answers.unreadNanos(Duration.ofHours(2).toNanos()))
                 .isEqualTo(Duration.ofHours(1).toNanos());
+    }
+
+    @Test
+    void moreMayWaitThanBeInFlight() {
+        OutboundResponses answers = new OutboundResponses(new OutboundBudget(1, 2_500_000), Runnable::run);
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(answers.begin().send(megabyte(), () -> {})).isTrue();
+        }
+        assertThat(answers.begin().send(megabyte(), () -> {})).isFalse();
     }
 
     @Test
@@ -184,7 +194,7 @@ class OutboundBudgetTest {
 
     @Test
     void aWaiterThatFailsWhenNotifiedCostsNoOtherItsTurn() {
-        OutboundBudget budget = new OutboundBudget(1);
+        OutboundBudget budget = new OutboundBudget(1, 1);
         List<String> told = new ArrayList<>();
         budget.take(1);
         budget.await(() -> {

@@ -13,7 +13,7 @@ class OutboundResponsesTest {
 
     private final List<Runnable> transport = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
-    private final OutboundResponses responses = new OutboundResponses(new OutboundBudget(LARGE), transport::add);
+    private final OutboundResponses responses = new OutboundResponses(new OutboundBudget(LARGE, LARGE), transport::add);
 
     private OutboundResponses.Response send(String name, int bytes) {
         OutboundResponses.Response response = responses.begin();

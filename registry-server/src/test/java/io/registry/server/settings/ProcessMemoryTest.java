@@ -32,6 +32,12 @@ class ProcessMemoryTest {
         assertThat(memory(120, 200).warning().orElseThrow()).endsWith("(expected: at least 400 MB for this heap)");
     }
 
+    @ParameterizedTest
+    @CsvSource({"512, 24576, 128", "1228, 2048, 256", "608, 1100, 90", "608, 1024, 38", "496, 550, 31"})
+    void largeMessagesInFlightTakeOnlyWhatTheLimitLeaves(long heap, long limit, long inFlight) {
+        assertThat(memory(heap, limit).grpcInFlight()).isEqualTo(inFlight * MB);
+    }
+
     private static ProcessMemory memory(long heap, long limit) {
         return new ProcessMemory(new HeapShares(heap * MB), limit * MB);
     }
