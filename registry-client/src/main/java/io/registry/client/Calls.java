@@ -140,7 +140,7 @@ final class Calls {
             return loop.await(call, max.plus(core.startup().isOver() ? STALL_MAX : STARTUP_MAX));
         } catch (TimeoutException e) {
             giveUp(call);
-            throw core.timeout(max);
+            throw forCaller(core.timeout(max));
         } catch (ExecutionException e) {
             throw forCaller(e.getCause());
         } catch (InterruptedException e) {
@@ -215,10 +215,13 @@ final class Calls {
         return true;
     }
 
-    /** Returns an exception with the caller's stack trace: the original was created on the loop and may be shared. */
-    private static RegistryException forCaller(@Nullable Throwable failure) {
+    /**
+     * Returns an exception with the caller's stack trace: the original was created on the loop and may be shared. Its
+     * message also tells of a failed login.
+     */
+    RegistryException forCaller(@Nullable Throwable failure) {
         return failure instanceof RegistryException known
-                ? new RegistryException(known.code(), known.getMessage())
+                ? new RegistryException(known.code(), core.tokens().explain(known))
                 : new RegistryException(ErrorCode.INTERNAL, String.valueOf(failure));
     }
 

@@ -232,6 +232,10 @@ final class ClientCore {
         return proxy;
     }
 
+    TokenSource tokens() {
+        return tokens;
+    }
+
     /** Returns the timeout of a whole call, including retries. */
     Duration callMax() {
         int attempts = Math.max(options.singleServerAttempts(), servers.all().size());

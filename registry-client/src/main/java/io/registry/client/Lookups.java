@@ -65,7 +65,7 @@ final class Lookups {
         // Even a caller that fails at once starts an attempt: it finds out whether the outage has become a rejection.
         CompletableFuture<List<Instance>> shared = share(service, lookup);
         if (unreachable != null) {
-            return CompletableFuture.failedFuture(new RegistryException(unreachable.code(), unreachable.getMessage()));
+            return CompletableFuture.failedFuture(calls.forCaller(unreachable));
         }
         return calls.offLoop(shared);
     }

@@ -20,6 +20,7 @@ import io.registry.proto.payload.PayloadError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that grants nothing without a token, and what becomes of requests while there is none that it takes. */
 class LoginTest {
@@ -65,6 +67,9 @@ class LoginTest {
     private volatile boolean takesLogins = true;
     private volatile boolean holdsLogins;
 
+    /** The status of an error page that repeats the request; 0 for none. */
+    private volatile int echoStatus;
+
     @BeforeEach
     void start() throws IOException {
         http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -90,7 +95,14 @@ class LoginTest {
         }
         int status = 200;
         String body = "{\"accessToken\":\"" + given + "\",\"tokenTtl\":18000}";
-        if (!up || login && !takesLogins) {
+        if (echoStatus != 0) {
+            status = echoStatus;
+            String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            body = "blocked: "
+                    + (login
+                            ? form + " " + URLDecoder.decode(form, UTF_8)
+                            : exchange.getRequestHeaders().getFirst("Authorization"));
+        } else if (!up || login && !takesLogins) {
             status = 503;
         } else if (!login) {
             boolean taken =
@@ -222,6 +234,28 @@ class LoginTest {
             assertThat(refusals).hasValueLessThan(20);
             takesLogins = true;
             assertThat(call).succeedsWithin(Duration.ofSeconds(10));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 502})
+    void anErrorPageThatRepeatsThePasswordDoesNotRevealIt(int status) {
+        echoStatus = status;
+        try (NamingService naming =
+                client(Transport.HTTP).credentials("me", "top secret").build()) {
+            assertThatThrownBy(() -> naming.registerInstance("s", ONE))
+                    .hasMessageContaining("status " + status + ": blocked: password=*** password=***");
+        }
+    }
+
+    @Test
+    void anErrorPageThatRepeatsTheTokenDoesNotRevealIt() {
+        try (NamingService naming = client(Transport.HTTP).build()) {
+            naming.registerInstance("s", ONE);
+            echoStatus = 400;
+
+            assertThatThrownBy(() -> naming.registerInstance("other", ONE))
+                    .hasMessage("status 400: blocked: Bearer ***");
         }
     }
 

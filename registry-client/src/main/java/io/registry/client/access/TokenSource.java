@@ -1,5 +1,6 @@
 package io.registry.client.access;
 
+import io.registry.api.error.RegistryException;
 import io.registry.client.http.HttpCaller;
 import io.registry.client.runtime.ClientLoop;
 import io.registry.client.runtime.Outcome;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Obtains an access token at start, shortly before expiry, and after a 403. Requests wait for the first login and for
  * logins triggered by a 403, then proceed with or without a token. Does nothing if no user is configured.
  *
- * <p><b>Threading</b>: for the client loop.
+ * <p><b>Threading</b>: for the client loop, but for {@link #explain}.
  */
 public final class TokenSource {
 
@@ -30,6 +32,9 @@ public final class TokenSource {
 
     /** What this server and Nacos respond when they reject the token itself, as opposed to its permissions. */
     private static final List<String> TOKEN_ERRORS = List.of("token invalid", "token expired", "Invalid signature");
+
+    /** How this server and Nacos refuse a login, whichever of name and password is wrong. */
+    private static final Pattern WRONG_LOGIN = Pattern.compile("(?i)user not found|unknown user");
 
     private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -74,7 +79,9 @@ public final class TokenSource {
     private boolean v3 = true;
     private boolean running;
     private boolean closed;
-    private boolean failed;
+
+    /** Why the last login failed; empty if it did not. */
+    private volatile String trouble = "";
 
     /** Whether requests must wait for a running or imminent login. */
     private boolean awaited;
@@ -190,6 +197,20 @@ public final class TokenSource {
         return parameters().get(TOKEN);
     }
 
+    /** Returns the message of a call's failure, with that of the last login if it can be the cause. Thread-safe. */
+    public String explain(RegistryException failure) {
+        String cause = trouble;
+        String message = failure.getMessage();
+        if (cause.isEmpty() || message.contains(cause)) {
+            return message;
+        }
+        return switch (failure.code()) {
+            case FORBIDDEN -> "cannot log in as " + user + ": " + cause + "; the call was then denied: " + message;
+            case UNREACHABLE -> message + ", last attempt to log in: " + cause;
+            default -> message;
+        };
+    }
+
     /** Whether any subject was denied and has not been granted since. */
     public boolean hasDenials() {
         return !refused.isEmpty();
@@ -245,7 +266,8 @@ public final class TokenSource {
         // permissions may have been granted and the token may have expired.
         boolean rested = loop.nowMillis() - (before == null ? lastMillis : before) >= RETRY.toMillis();
         // The signing key can change again right after a login, which only the message reveals.
-        boolean badToken = !failed && message != null && TOKEN_ERRORS.stream().anyMatch(message::contains);
+        boolean badToken =
+                trouble.isEmpty() && message != null && TOKEN_ERRORS.stream().anyMatch(message::contains);
         boolean atOnce = firstDenial ? rested || mayLogin() : (rested || badToken) && mayLogin();
         if (!atOnce) {
             notLaterThan(firstDenial ? RETRY : stillRefused);
@@ -290,13 +312,15 @@ public final class TokenSource {
                 retries = UNREACHABLE_RETRIES;
             }
             if (failure != null) {
-                failed(failure.toString(), RETRY);
+                failed(Objects.requireNonNullElse(failure.getMessage(), failure.toString()), RETRY);
             } else if (v3 && (answer.status() == 404 || answer.status() == 501)) {
                 v3 = false;
                 login();
             } else if (!answer.succeeded()) {
                 boolean none = answer.status() == 404 || answer.status() == 501;
-                failed("status " + answer.status() + ": " + answer.text(), none ? RETRY_WITHOUT_LOGIN : RETRY);
+                boolean wrong = answer.status() == 403
+                        && WRONG_LOGIN.matcher(answer.text()).find();
+                failed(wrong ? "wrong user name or password" : answer.describe(), none ? RETRY_WITHOUT_LOGIN : RETRY);
             } else {
                 take(answer.body());
             }
@@ -318,9 +342,9 @@ public final class TokenSource {
             failed("response has no token", RETRY);
             return;
         }
-        if (failed) {
+        if (!trouble.isEmpty()) {
             log.info("logged in again: user={}", user);
-            failed = false;
+            trouble = "";
         }
         Map<String, String> next = new LinkedHashMap<>();
         next.put(TOKEN, token);
@@ -332,10 +356,10 @@ public final class TokenSource {
     }
 
     private void failed(String cause, Duration retry) {
-        if (!failed) {
+        if (trouble.isEmpty()) {
             log.warn("login failed, retrying in the background: user={} cause={}", user, cause);
-            failed = true;
         }
+        trouble = cause;
         // Subtract up to 50% jitter, so that clients do not all retry at once after an outage.
         later(Duration.ofMillis(retry.toMillis() - (long) (retry.toMillis() / 2.0 * loop.random())));
         settle();

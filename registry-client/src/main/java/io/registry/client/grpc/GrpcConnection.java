@@ -13,6 +13,7 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Outcome;
 import io.registry.client.server.ListSource;
 import io.registry.client.server.ServerAddress;
+import io.registry.client.tls.TlsMistakes;
 import io.registry.proto.envelope.Envelope;
 import io.registry.proto.envelope.Methods;
 import io.registry.proto.envelope.OutboundEnvelope;
@@ -213,7 +214,9 @@ public final class GrpcConnection {
     private static String describe(Status status) {
         Throwable cause = status.getCause();
         String text = status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription());
-        return cause == null ? text : text + " (" + GrpcParts.describe(cause) + ")";
+        return cause == null
+                ? text
+                : TlsMistakes.ofConnection(cause).orElseGet(() -> text + " (" + GrpcParts.describe(cause) + ")");
     }
 
     static RegistryException unreachable(String text) {

@@ -6,6 +6,7 @@ import io.registry.client.runtime.ClientRuntime;
 import io.registry.client.runtime.Outcome;
 import io.registry.client.server.AddressRound;
 import io.registry.client.server.ServerAddress;
+import io.registry.client.tls.TlsMistakes;
 import io.registry.proto.codec.MalformedBodyException;
 import io.registry.proto.codec.Requests;
 import io.registry.proto.codec.ServerDecoder;
@@ -144,7 +145,9 @@ final class ServerChecks {
                 if (failure == null) {
                     result.complete(read(connection, answer, List.copyOf(possible)));
                 } else {
-                    result.completeExceptionally(new Failure(server, failure.getMessage()));
+                    String cause = String.valueOf(failure.getMessage());
+                    result.completeExceptionally(
+                            new Failure(server, destination.tls() == null ? TlsMistakes.ofPlainCall(cause) : cause));
                 }
             } catch (Failure e) {
                 result.completeExceptionally(e);

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -50,9 +52,12 @@ final class HostCalls {
         private static final long serialVersionUID = 1L;
 
         private Unavailable(HttpAnswer answer) {
-            super("status " + answer.status() + ": " + answer.text());
+            super(answer.describe());
         }
     }
+
+    /** The start of a login's form, which has only this field. */
+    private static final String LOGIN_FORM = "password=";
 
     private final ClientLoop loop;
     private final Network network;
@@ -126,12 +131,30 @@ final class HostCalls {
                 result.completeExceptionally(failure);
             } else if (answer.status() >= HttpURLConnection.HTTP_BAD_GATEWAY
                     && answer.status() <= HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
-                result.completeExceptionally(new Unavailable(answer));
+                result.completeExceptionally(new Unavailable(withoutSecrets(call, answer)));
             } else {
-                result.complete(served.apply(answer));
+                result.complete(served.apply(answer.succeeded() ? answer : withoutSecrets(call, answer)));
             }
         });
         return result;
+    }
+
+    /** The text of an error goes into messages, and a proxy's page may repeat the request. */
+    private static HttpAnswer withoutSecrets(HttpCall call, HttpAnswer error) {
+        String text = new String(error.body(), StandardCharsets.UTF_8);
+        for (String secret : secrets(call)) {
+            text = secret.isEmpty() ? text : text.replace(secret, "***");
+        }
+        return new HttpAnswer(error.status(), error.process(), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<String> secrets(HttpCall call) {
+        String form = call.form();
+        if (form != null && form.startsWith(LOGIN_FORM)) {
+            String password = form.substring(LOGIN_FORM.length());
+            return List.of(password, URLDecoder.decode(password, StandardCharsets.UTF_8));
+        }
+        return call.bearer() == null ? List.of() : List.of(call.bearer());
     }
 
     /** Turns any exception or error into a failed future, so that no caller waits for ever. */

@@ -234,7 +234,7 @@ final class HttpNaming {
             case 503 -> ErrorCode.NOT_READY;
             default -> ErrorCode.INTERNAL;
         };
-        return new RegistryException(code, "status " + answer.status() + ": " + answer.text());
+        return new RegistryException(code, answer.describe());
     }
 
     private static int number(Map<String, String> read, String name) {

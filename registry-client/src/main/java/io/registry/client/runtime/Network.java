@@ -2,6 +2,7 @@ package io.registry.client.runtime;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.registry.client.tls.TlsMistakes;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,6 +71,12 @@ public interface Network {
         /** Returns the body as text, of a bounded length. */
         public String text() {
             return new String(body, 0, Math.min(body.length, 2000), StandardCharsets.UTF_8);
+        }
+
+        /** Returns the status and the cause of an error, for messages. */
+        public String describe() {
+            return "status " + status + ": "
+                    + TlsMistakes.ofResponse(status, text()).orElseGet(this::text);
         }
     }
 

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.registry.api.text.Hosts;
+import io.registry.client.tls.TlsMistakes;
 import io.registry.proto.envelope.ClientMessageLimit;
 import io.registry.proto.http.HttpHeaders;
 import java.io.IOException;
@@ -178,7 +179,8 @@ final class Sockets implements Network {
         if (proxy == null && connected != (cause instanceof ConnectException)) {
             return cause;
         }
-        String message = proxy == null ? cause.toString() : "through the proxy " + proxy + ": " + cause;
+        String text = TlsMistakes.ofConnection(cause).orElseGet(cause::toString);
+        String message = proxy == null ? text : "through the proxy " + proxy + ": " + text;
         IOException failure = connected ? new IOException(message) : new ConnectException(message);
         failure.initCause(cause);
         return failure;
