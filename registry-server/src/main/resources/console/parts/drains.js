@@ -1,5 +1,5 @@
 // Lists, begins and ends drains.
-/** @import {Call, Page, Params, Responses} from '../types.js' */
+/** @import {Call, Page, Params, Responses, Service} from '../types.js' */
 /** @import {Drain} from '../types/naming.js' */
 import {expiryField, propose} from '../action.js';
 import {get} from '../api.js';
@@ -99,16 +99,21 @@ function restore(target, earlier) {
 
 /** @param {Responses['admin/ns/drain/preview']} preview */
 function preview({instances, services, emptiedCount, emptied}) {
-  const list = html`<div>
-    <strong>${t('emptied', emptiedCount)}</strong>
-    <ul>
-      ${emptied.map(service => html`<li>${serviceLink(service)}</li>`)}
-    </ul>
-    ${emptiedCount > emptied.length ? t('andMore', emptiedCount - emptied.length) : nothing} ${t('emptyProtection')}
-  </div>`;
   return html`<p>${t('drainEffect', instances, services)}</p>
     <p>${t('consumerCaches')}</p>
-    ${emptiedCount ? notice('bad', list) : notice('good', t('noneEmptied'))}`;
+    ${emptiedCount ? emptiedWarning(emptied, emptiedCount) : notice('good', t('noneEmptied'))}`;
+}
+
+/** Warns of services that lose their last serving instance. @param {Service[]} listed The first of `total`. */
+export function emptiedWarning(listed, total = listed.length) {
+  const list = html`<div>
+    <strong>${t('emptied', total)}</strong>
+    <ul>
+      ${listed.map(service => html`<li>${serviceLink(service)}</li>`)}
+    </ul>
+    ${total > listed.length ? t('andMore', total - listed.length) : nothing} ${t('emptyProtection')}
+  </div>`;
+  return notice('bad', list);
 }
 
 /** @param {Drain} drain */

@@ -5,6 +5,9 @@ const INTERFACE = /^(?:providers|consumers):(?:(?:[\w.]+\.)?[A-Z][\w$]*:[^:]*:[^
 /** @param {string} serviceName */
 export const isInterface = serviceName => INTERFACE.test(serviceName);
 
+/** Nobody calls the instances of such a service. @param {string} serviceName */
+export const isConsumerRecord = serviceName => serviceName.startsWith('consumers:') && isInterface(serviceName);
+
 /** The same for all spellings of an interface, with its version and group. @param {string} serviceName */
 export const canonical = serviceName =>
   isInterface(serviceName) ? serviceName.split(':').filter(Boolean).join(':') : serviceName;

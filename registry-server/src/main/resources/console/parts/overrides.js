@@ -9,7 +9,8 @@ import {announce} from '../outcome.js';
 import {may, onlyVisible} from '../rights.js';
 import {t, term, time} from '../text.js';
 import {addressLink, button, failed, notice, pager, permission, table} from '../ui.js';
-import {drain} from './drains.js';
+import {drain, emptiedWarning} from './drains.js';
+import {isConsumerRecord} from './dubbo.js';
 import {editedMetadata, metadata, metadataField, metadataParam} from './metadata.js';
 
 /**
@@ -73,12 +74,13 @@ async function proposeOverrides(place, plan) {
 
 /** Uses the scope `address`, because an incarnation's override ends when its application stays down. @param {Instance} row */
 export async function disable(row) {
-  const others = await otherServices(row);
+  const [last, others] = await Promise.all([lastServing(row), otherServices(row)]);
   return proposeOverrides(row, ({address, incarnation}) => ({
     title: t('disable'),
     dangerous: true,
     fields: [expiryField()],
     effect: ({expiresAfterSeconds}) => [
+      last,
       others,
       html`<p>
         ${t('disableEffect')}
@@ -95,6 +97,21 @@ export async function disable(row) {
       ...(incarnation?.enabled ? {incarnation: {enabled: undefined}} : {}),
     }),
   }));
+}
+
+/**
+ * Warns if only this address serves, in whichever clusters. The preview of a drain cannot tell, since it needs the
+ * permission for all services.
+ * @param {Instance} row
+ */
+async function lastServing({service, ip, port}) {
+  if (isConsumerRecord(service.serviceName)) return nothing;
+  const {data, failure} = await get('admin/ns/catalog/service', {...service, search: `${ip}:${port}`, pageSize: 500});
+  if (failure) return failed(failure, permission('discover', service));
+  const here = (data?.instances.pageItems ?? [])
+    .filter(each => each.ip === ip && each.port === port)
+    .filter(({shown}) => shown?.enabled && shown.healthy && shown.weight > 0);
+  return here.length && here.length === data?.summary.serving ? emptiedWarning([service]) : nothing;
 }
 
 /** Warns if calls can still reach the process through other services, as with Dubbo 3. @param {Instance} row */

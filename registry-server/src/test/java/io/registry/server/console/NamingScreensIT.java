@@ -15,6 +15,7 @@ import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +106,7 @@ class NamingScreensIT extends BrowserSuite {
     @Test
     void aStandaloneServerOffersNoNewMember() {
         tab.go("cluster").sees("This server is standalone");
+        assertThat(tab.page().locator("main")).not().containsText(Pattern.compile("scheduled backup|Certificate"));
         assertThat(tab.page().getByText("Add member")).hasCount(0);
         tab.inChinese(() -> tab.sees("以单机模式运行"));
     }
@@ -265,6 +267,29 @@ class NamingScreensIT extends BrowserSuite {
             tab.seesRow("127.0.2.1", "by an operator").click("Enable").confirm().seesRow("127.0.2.1", "Serving");
             api.await(overrides, "scope");
         }
+    }
+
+    @Test
+    void disablingWarnsOfTheLastServingAddress() throws IOException {
+        String warning = "Services left without a serving instance: 1";
+        String register = "admin/ns/instance?serviceName=scarce&ephemeral=false&port=80&ip=";
+        api.call("POST", register + "127.0.12.1&clusterName=east");
+        api.call("POST", register + "127.0.12.1&clusterName=west");
+        api.call("POST", register + "127.0.12.2");
+        api.call("POST", register + "127.0.12.3&weight=0");
+        tab.go("service?serviceName=scarce");
+
+        assertThat(disableDialog("127.0.12.2")).not().containsText(warning);
+        tab.confirm().seesRow("127.0.12.2", "by an operator");
+        assertThat(disableDialog("127.0.12.3")).not().containsText(warning);
+        tab.click("Cancel");
+        assertThat(disableDialog("127.0.12.1")).containsText(warning);
+        tab.checkAccessibility("en-disable-last");
+    }
+
+    private Locator disableDialog(String ip) {
+        tab.row(ip).first().locator("button:has-text('Disable')").click();
+        return tab.sees("until you enable it").page().locator("dialog");
     }
 
     @Test
