@@ -30,7 +30,7 @@
  * @typedef {{address: string, up: boolean, waiting: number, lagMillis: number, differing: number}} Peer
  * @typedef {{id: string, address: string, leader: boolean, self: boolean,
  *   figures?: Figures & {status: string, peers: Peer[], version?: string, startedMillis?: number,
- *   finalized?: boolean}}} Member
+ *   finalized?: boolean, latestBackupMillis?: number, certificateExpiresAtMillis?: number}}} Member
  * @typedef {{namespaceId: string, groupName: string, name: string, services: boolean, configuration: boolean,
  *   actions: string[]}} Grant
  * @typedef {{severity: string, kind: string, subject: string, text: string, advice: string, sinceMillis: number,

@@ -5,7 +5,7 @@ import {once, refresh, watch} from '../live.js';
 import {may, onlyVisible} from '../rights.js';
 import {chosenNamespace, chosenService} from '../route.js';
 import {session} from '../session.js';
-import {count, duration, t, term, time} from '../text.js';
+import {count, duration, fromNow, t, term, time} from '../text.js';
 import {
   ago,
   badge,
@@ -38,7 +38,12 @@ export function view() {
       members.some(({figures}) => figures?.finalized === false) ? notice('warn', t('notFinalized')) : nothing,
       card(
         t('members'),
-        [memberTable(members), mode === 'standalone' ? html`<p class="footnote">${t('standalone')}</p>` : nothing],
+        [
+          memberTable(members),
+          latestBackup(members),
+          certificateExpiry(members),
+          mode === 'standalone' ? html`<p class="footnote">${t('standalone')}</p>` : nothing,
+        ],
         mode === 'cluster' && mayManage() ? button([icon('plus'), t('addMember')], add) : nothing,
       ),
       members.length > 1 ? card(t('replication'), pairs(members)) : nothing,
@@ -96,6 +101,36 @@ function uptime(startedMillis) {
   return startedMillis
     ? html`<time title=${t('since', time(startedMillis))}>${duration(Date.now() - startedMillis)}</time>`
     : nothing;
+}
+
+/** @param {Member[]} members @param {'latestBackupMillis' | 'certificateExpiresAtMillis'} figure */
+function earliestFirst(members, figure) {
+  return members
+    .flatMap(({address, figures}) => (figures?.[figure] === undefined ? [] : {address, millis: figures[figure]}))
+    .sort((a, b) => a.millis - b.millis);
+}
+
+/** Each backup has the data of the whole cluster, so the newest counts. @param {Member[]} members */
+function latestBackup(members) {
+  const newest = earliestFirst(members, 'latestBackupMillis').at(-1);
+  if (!newest) return nothing;
+  const {address, millis} = newest;
+  const where = members.length > 1 ? t('backupOn', address) : '';
+  const text = millis ? t('latestBackup', time(millis), fromNow(millis)) + where : t('noBackupYet');
+  return html`<p class="footnote">${text}</p>`;
+}
+
+/** Names the members that tell no expiry, since theirs may come sooner. @param {Member[]} members */
+function certificateExpiry(members) {
+  const [first] = earliestFirst(members, 'certificateExpiresAtMillis');
+  if (!first) return nothing;
+  const unknown = members.filter(({figures}) => !figures?.certificateExpiresAtMillis).map(({address}) => address);
+  const text = [
+    t('certificateExpiry', time(first.millis), fromNow(first.millis)),
+    members.length > 1 ? t('expiresFirstOn', first.address) : '',
+    unknown.length ? t('expiryUnknownFor', unknown.join(', ')) : '',
+  ];
+  return html`<p class="footnote">${text.join('')}</p>`;
 }
 
 /** @param {Member[]} members */

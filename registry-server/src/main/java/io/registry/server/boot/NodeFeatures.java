@@ -100,6 +100,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 properties.cluster().name(),
                 properties.dataDir(),
                 diagnostics.everywhere());
+        MaintenanceFeature maintenance = maintenance(context, base, state.raft(), setLogLevel);
         ConsoleFeature.Sources shown = new ConsoleFeature.Sources(
                 udp.subscriptions(),
                 config.polls(),
@@ -112,7 +113,9 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                 notify::targets,
                 properties.mirror() != null,
                 AboutCommand.version(),
-                info.startedMillis());
+                info.startedMillis(),
+                maintenance::latestBackupMillis,
+                base.tls()::expiresAtMillis);
 
         CoreMeters coreMeters = new CoreMeters(core, state.pushMetrics());
         coreMeters.bind(base.meters());
@@ -146,7 +149,7 @@ record NodeFeatures(Features all, SdkServer grpc, Rebalancer rebalancer) {
                         auth.denials()),
                 new LdapFeature(context, properties.access().sources().ldap(), auth.external()),
                 new OidcFeature(context, properties.access().sources().oidc(), auth.external(), auth.tokens()),
-                maintenance(context, base, state.raft(), setLogLevel),
+                maintenance,
                 new ConsoleFeature(
                         context,
                         shown,

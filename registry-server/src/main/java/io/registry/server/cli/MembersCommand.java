@@ -31,18 +31,18 @@ final class MembersCommand implements Subcommand {
         if (!members.isArray()) {
             throw new CommandFailure(CommandFailure.NO_REGISTRY);
         }
-        format.print(
-                terminal,
-                members.values(),
-                new Table()
-                        .column("ADDRESS", "/address")
-                        .column("ID", "/id")
-                        .column("ROLE", row -> row.path("leader").asBoolean(false) ? "leader" : "follower")
-                        .column("STATUS", row -> row.at("/figures/status").asString("no answer"))
-                        .column("CONNECTIONS", "/figures/connections")
-                        .column("VERSION", "/figures/version")
-                        .timeColumn("STARTED", "/figures/startedMillis")
-                        .column("WAY BACK", MembersCommand::wayBack));
+        Table table = new Table()
+                .column("ADDRESS", "/address")
+                .column("ID", "/id")
+                .column("ROLE", row -> row.path("leader").asBoolean(false) ? "leader" : "follower")
+                .column("STATUS", row -> row.at("/figures/status").asString("no answer"))
+                .column("CONNECTIONS", "/figures/connections")
+                .column("VERSION", "/figures/version")
+                .timeColumn("STARTED", "/figures/startedMillis");
+        if (Upgrade.isUnderWay(members.values())) {
+            table.column("WAY BACK", MembersCommand::wayBack);
+        }
+        format.print(terminal, members.values(), table);
         return 0;
     }
 

@@ -13,21 +13,24 @@ import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.BooleanNode;
 
 @Command(
         description = {
             "Prints the problems of a running cluster, worst first, and the state of an upgrade.",
+            "Also prints the time of the latest scheduled backup, and when the certificate expires.",
             "Exits with 1 if one is worse than a notice, and with 2 if the server could not be asked."
         })
 final class StatusCommand implements Subcommand {
 
     private static final Call PROBLEMS = Call.get("v3/admin/core/state/problems");
+    private static final String BACKUP = "/figures/latestBackupMillis";
+    private static final String EXPIRY = "/figures/certificateExpiresAtMillis";
 
     /** {@code server} has the login that was accepted. */
     private record Answer(RemoteServer server, JsonNode envelope) {
@@ -57,13 +60,44 @@ final class StatusCommand implements Subcommand {
         int status = show(terminal, server.address(), problems);
         try {
             JsonNode summary = answer.server().call(MembersCommand.SUMMARY);
+            Collection<JsonNode> members = summary.path("members").values();
+            showBackup(terminal, members);
+            showCertificate(terminal, members);
             summary.path("notificationTargets").forEach(target -> showTarget(terminal, target));
-            showUpgrade(terminal, summary.path("members").values());
+            showUpgrade(terminal, members);
         } catch (RemoteException e) {
             // A member that is not ready tells its problems and nothing else.
-            terminal.note("the versions of the members are unknown: " + CommandFailure.ofCall(e));
+            terminal.note(
+                    "the versions, backups and certificates of the members are unknown: " + CommandFailure.ofCall(e));
         }
         return status;
+    }
+
+    /** Each backup has the data of the whole cluster, so the newest counts. */
+    private static void showBackup(Terminal terminal, Collection<JsonNode> members) {
+        members.stream()
+                .filter(member -> member.at(BACKUP).isNumber())
+                .max(Comparator.comparingLong(member -> member.at(BACKUP).asLong()))
+                .ifPresent(newest -> {
+                    String time = Table.time(newest.at(BACKUP).asLong());
+                    String where = members.size() > 1 ? ", on " + address(newest) : "";
+                    terminal.print("Latest scheduled backup: " + (time.isEmpty() ? "none yet" : time + where));
+                });
+    }
+
+    /** Names the members that tell no expiry, since theirs may come sooner. */
+    private static void showCertificate(Terminal terminal, Collection<JsonNode> members) {
+        List<String> unknown = members.stream()
+                .filter(member -> !member.at(EXPIRY).isNumber())
+                .map(StatusCommand::address)
+                .toList();
+        members.stream()
+                .filter(member -> member.at(EXPIRY).isNumber())
+                .min(Comparator.comparingLong(member -> member.at(EXPIRY).asLong()))
+                .ifPresent(first -> terminal.print("Certificate expiry: "
+                        + Table.time(first.at(EXPIRY).asLong())
+                        + (members.size() > 1 ? ", first on " + address(first) : "")
+                        + (unknown.isEmpty() ? "" : "; unknown for " + String.join(", ", unknown))));
     }
 
     private static void showTarget(Terminal terminal, JsonNode target) {
@@ -75,25 +109,17 @@ final class StatusCommand implements Subcommand {
 
     /** Prints nothing unless an upgrade is under way. */
     private static void showUpgrade(Terminal terminal, Collection<JsonNode> members) {
-        boolean open =
-                members.stream().map(member -> member.at("/figures/finalized")).anyMatch(BooleanNode.FALSE::equals);
-        long versions = members.stream()
-                .filter(member -> member.hasNonNull("figures"))
-                .map(StatusCommand::version)
-                .distinct()
-                .count();
-        if (open || versions > 1) {
+        if (Upgrade.isUnderWay(members)) {
             terminal.print(
-                    open
+                    Upgrade.awaitsFinalizing(members)
                             ? "The upgrade is not finalized: the way back is open until 'registry upgrade finalize'."
                             : "The members run different versions.");
-            members.forEach(
-                    member -> terminal.print("  " + member.path("address").asString("") + ": " + version(member)));
+            members.forEach(member -> terminal.print("  " + address(member) + ": " + Upgrade.version(member)));
         }
     }
 
-    private static String version(JsonNode member) {
-        return member.hasNonNull("figures") ? member.at("/figures/version").asString("an older version") : "no answer";
+    private static String address(JsonNode member) {
+        return member.path("address").asString("");
     }
 
     /** A denied call would itself be a problem, so a password that is set goes first. An open server needs no valid one. */

@@ -35,7 +35,13 @@ public final class ConsoleFeature implements Feature {
         String nameOf(ServiceKey service);
     }
 
-    /** What the screens show beyond the core. {@code mirror} is whether this member has one. */
+    /**
+     * What the screens show beyond the core.
+     *
+     * @param mirror whether this member has one
+     * @param latestBackupMillis gives 0 before the first scheduled backup, and null without a schedule
+     * @param certificateExpiryMillis gives 0 without a certificate
+     */
     public record Sources(
             HttpSubscriptions subscriptions,
             ConfigListeners.Polls polls,
@@ -48,7 +54,9 @@ public final class ConsoleFeature implements Feature {
             Supplier<List<TargetStatus>> targets,
             boolean mirror,
             String version,
-            long startedMillis) {}
+            long startedMillis,
+            Supplier<@Nullable Long> latestBackupMillis,
+            LongSupplier certificateExpiryMillis) {}
 
     private final NodeContext node;
     private final Sources sources;

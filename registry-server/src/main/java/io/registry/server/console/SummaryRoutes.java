@@ -34,7 +34,13 @@ final class SummaryRoutes {
     /** One member's view of its replication to another. */
     private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
 
-    /** An older member lacks the nullable figures, and one that is still loading the last two. */
+    /**
+     * An older member lacks the nullable figures.
+     *
+     * @param featureLevel null, like {@code finalized}, while the member is loading
+     * @param latestBackupMillis 0 before the first scheduled backup, and null without a schedule
+     * @param certificateExpiresAtMillis the earliest expiry in the chain; null without TLS
+     */
     private record Figures(
             String status,
             int services,
@@ -45,7 +51,9 @@ final class SummaryRoutes {
             @Nullable String version,
             @Nullable Long startedMillis,
             @Nullable Integer featureLevel,
-            @Nullable Boolean finalized) {}
+            @Nullable Boolean finalized,
+            @Nullable Long latestBackupMillis,
+            @Nullable Long certificateExpiresAtMillis) {}
 
     /** {@code figures} is null for a member that did not answer. */
     private record MemberRow(
@@ -137,6 +145,7 @@ final class SummaryRoutes {
         ServiceManager services = core.local().services();
         PersistentState state = core.local().store().state();
         Integer level = FeatureLevel.isStored(state) ? FeatureLevel.of(state) : null;
+        long expiry = sources.certificateExpiryMillis().getAsLong();
         return new Figures(
                 core.local().readiness().status(),
                 services.serviceCount(),
@@ -147,7 +156,9 @@ final class SummaryRoutes {
                 sources.version(),
                 sources.startedMillis(),
                 level,
-                level == null ? null : level >= FeatureLevel.SUPPORTED);
+                level == null ? null : level >= FeatureLevel.SUPPORTED,
+                sources.latestBackupMillis().get(),
+                expiry == 0 ? null : expiry);
     }
 
     private Operation summaryOperation() {

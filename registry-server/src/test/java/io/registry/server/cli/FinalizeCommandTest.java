@@ -36,6 +36,7 @@ class FinalizeCommandTest {
             shell.ok("upgrade finalize");
             assertThat(shell.ok("members --json")).contains("\"finalized\":true");
             assertThat(shell.ok("status")).doesNotContain("way back");
+            assertThat(shell.ok("members")).doesNotContain("WAY BACK");
         }
     }
 
@@ -58,7 +59,8 @@ class FinalizeCommandTest {
     @CsvSource({"1.1.0, closed", "1.4.0, open", "1.5.0, closed", "1.6.0, closed"})
     void theWayBackIsClosedOnlyForAFinalizedReleaseThatRaisedTheLevel(String version, String wayBack)
             throws IOException {
-        String summary = "{'code':0,'data':{'members':[{'figures':{'version':'" + version + "','finalized':true}}]}}";
+        String summary = "{'code':0,'data':{'members':[{'figures':{'version':'" + version + "','finalized':true}},"
+                + "{'figures':{'version':'9.0.0'}}]}}";
         try (Stub server = new Stub(exchange -> RecordedNacos.send(exchange, 200, summary.replace('\'', '"')))) {
             assertThat(Shell.at(server.address()).ok("members")).containsPattern("WAY BACK\\R.* " + wayBack + "\\R");
         }

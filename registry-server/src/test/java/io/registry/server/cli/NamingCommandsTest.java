@@ -48,7 +48,7 @@ class NamingCommandsTest {
                 """);
         assertThat(shell.ok("instances orders -g G1")).contains("127.61.0.1:80  DEFAULT  serving  1.0     k=?[2J?");
         assertThat(shell.ok("instances G1@@orders --json")).startsWith("[{").containsIgnoringCase("\\u001b[2J\\u009b");
-        assertThat(shell.ok("members")).contains(server.address(), "leader");
+        assertThat(shell.ok("members")).contains(server.address(), "leader").doesNotContain("WAY BACK");
     }
 
     @Test

@@ -78,6 +78,11 @@ public final class MaintenanceFeature implements Feature {
                 schedule == null ? null : new ScheduledBackups(schedule, node.log(), store, source, node.loop(), files);
     }
 
+    /** Returns when the latest scheduled backup was made: 0 before the first, and null without a schedule. */
+    public @Nullable Long latestBackupMillis() {
+        return scheduled == null ? null : scheduled.latestMillis();
+    }
+
     @Override
     public void routes(Routes routes) {
         new SwitchRoutes(node.operators().switches(), node.switches()).addTo(routes);
