@@ -272,19 +272,23 @@ class NamingScreensIT extends BrowserSuite {
     @Test
     void disablingWarnsOfTheLastServingAddress() throws IOException {
         String warning = "Services left without a serving instance: 1";
-        String register = "admin/ns/instance?serviceName=scarce&ephemeral=false&port=80&ip=";
-        api.call("POST", register + "127.0.12.1&clusterName=east");
+        String register = "client/ns/instance?serviceName=scarce&metadata=enableClientBeat%3Dtrue&port=8080&ip=";
         api.call("POST", register + "127.0.12.1&clusterName=west");
         api.call("POST", register + "127.0.12.2");
         api.call("POST", register + "127.0.12.3&weight=0");
-        tab.go("service?serviceName=scarce");
+        try (Application application = Application.connect(api, "scarce", "127.0.0.1")) {
+            // The same address in a second cluster.
+            application.publish("scarce", "127.0.12.1");
+            api.await("admin/ns/catalog?search=scarce", "serving", "3");
+            tab.go("service?serviceName=scarce");
 
-        assertThat(disableDialog("127.0.12.2")).not().containsText(warning);
-        tab.confirm().seesRow("127.0.12.2", "by an operator");
-        assertThat(disableDialog("127.0.12.3")).not().containsText(warning);
-        tab.click("Cancel");
-        assertThat(disableDialog("127.0.12.1")).containsText(warning);
-        tab.checkAccessibility("en-disable-last");
+            assertThat(disableDialog("127.0.12.2")).not().containsText(warning);
+            tab.confirm().seesRow("127.0.12.2", "by an operator");
+            assertThat(disableDialog("127.0.12.3")).not().containsText(warning);
+            tab.click("Cancel");
+            assertThat(disableDialog("127.0.12.1")).containsText(warning);
+            tab.checkAccessibility("en-disable-last");
+        }
     }
 
     private Locator disableDialog(String ip) {
