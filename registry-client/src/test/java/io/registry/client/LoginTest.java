@@ -249,6 +249,15 @@ class LoginTest {
     }
 
     @Test
+    void aPasswordThatIsAWordOfTheErrorPageIsNotPointedOut() {
+        echoStatus = 403;
+        try (NamingService naming =
+                client(Transport.HTTP).credentials("me", "blocked").build()) {
+            assertThatThrownBy(() -> naming.registerInstance("s", ONE)).hasMessageContaining("blocked: password=***");
+        }
+    }
+
+    @Test
     void anErrorPageThatRepeatsTheTokenDoesNotRevealIt() {
         try (NamingService naming = client(Transport.HTTP).build()) {
             naming.registerInstance("s", ONE);

@@ -142,19 +142,16 @@ final class HostCalls {
     /** The text of an error goes into messages, and a proxy's page may repeat the request. */
     private static HttpAnswer withoutSecrets(HttpCall call, HttpAnswer error) {
         String text = new String(error.body(), StandardCharsets.UTF_8);
-        for (String secret : secrets(call)) {
-            text = secret.isEmpty() ? text : text.replace(secret, "***");
+        String form = call.form();
+        String token = call.bearer();
+        if (form != null && form.startsWith(LOGIN_FORM)) {
+            // Only with the field's name: a mask over a known word of the answer would reveal a password that is this word.
+            text = text.replace(form, LOGIN_FORM + "***")
+                    .replace(URLDecoder.decode(form, StandardCharsets.UTF_8), LOGIN_FORM + "***");
+        } else if (token != null && !token.isEmpty()) {
+            text = text.replace(token, "***");
         }
         return new HttpAnswer(error.status(), error.process(), text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static List<String> secrets(HttpCall call) {
-        String form = call.form();
-        if (form != null && form.startsWith(LOGIN_FORM)) {
-            String password = form.substring(LOGIN_FORM.length());
-            return List.of(password, URLDecoder.decode(password, StandardCharsets.UTF_8));
-        }
-        return call.bearer() == null ? List.of() : List.of(call.bearer());
     }
 
     /** Turns any exception or error into a failed future, so that no caller waits for ever. */
