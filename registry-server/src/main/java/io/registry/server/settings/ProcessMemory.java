@@ -44,7 +44,10 @@ public record ProcessMemory(HeapShares heap, long limitBytes) {
         return heap.heapBytes() + heap.heapBytes() / 4 + FIXED_BYTES;
     }
 
-    /** The memory for large gRPC messages that clients have not read yet. With less of it, further ones only wait longer. */
+    /**
+     * The memory for large gRPC messages that clients have not read yet. With less of it, further ones wait sooner, and
+     * fewer stalled connections are tolerated.
+     */
     long grpcInFlight() {
         return Math.min(heap.grpcOutbound(), Math.max(heap.heapBytes() / 16, limitBytes - neededBytes()));
     }
@@ -53,7 +56,8 @@ public record ProcessMemory(HeapShares heap, long limitBytes) {
         if (neededBytes() <= limitBytes) {
             return Optional.empty();
         }
-        long fitting = (limitBytes - FIXED_BYTES) * 4 / 5 / MB;
+        // The JVM rounds the heap up to whole regions, so the advice is rounded down.
+        long fitting = (limitBytes - FIXED_BYTES) * 4 / 5 / MB / 16 * 16;
         // A smaller heap is of no use.
         String orLess = fitting < 128 ? "" : ", or at most -Xmx" + fitting + "m";
         return Optional.of("memory of the container or host: " + limitBytes / MB + " MB, of which the heap may take "
