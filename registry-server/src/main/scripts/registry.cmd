@@ -79,7 +79,7 @@ exit /b %STATUS%
 rem Turns these options in a variable into system properties that nothing reads, as the script "registry" does.
 :ignore_server_options
 for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) do call :ignore %1 %%o
-for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc) do call :ignore %1 %%o
+for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC) do call :ignore %1 %%o
 exit /b
 
 :ignore

@@ -225,6 +225,7 @@ class StartScriptTest {
                 "-XX:StartFlightRecording=filename=server.jfr",
                 "-Xlog:gc:gc.log",
                 "-Xloggc:gc.log",
+                "-XX:+PrintGCDetails",
                 "-verbose:gc");
         String others =
                 " -Djavax.net.ssl.trustStore=\"/my files/ca\" -Dx=$(false)\\d&| -Xbootclasspath/a:/my-javaagent:/b";
