@@ -229,6 +229,8 @@ class OpenApiTest {
             }
         }
         calls.removeIf(call -> call.path().startsWith("/actuator/"));
+        // A shell function gets this path as its argument. ProductionIT runs those calls.
+        calls.removeIf(call -> call.path().equals("/v3/auth/$1"));
 
         assertThat(calls).isNotEmpty();
         assertThat(misfits(calls)).isEmpty();
