@@ -145,7 +145,8 @@ final class HostCalls {
         String form = call.form();
         String token = call.bearer();
         if (form != null && form.startsWith(LOGIN_FORM)) {
-            // Only with the field's name: a mask over a known word of the answer would reveal a password that is this word.
+            // Only with the field's name: a mask over a known word of the answer would reveal a password that is this
+            // word.
             text = text.replace(form, LOGIN_FORM + "***")
                     .replace(URLDecoder.decode(form, StandardCharsets.UTF_8), LOGIN_FORM + "***");
         } else if (token != null && !token.isEmpty()) {
