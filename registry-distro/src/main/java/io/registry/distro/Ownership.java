@@ -95,6 +95,18 @@ final class Ownership<K, D> {
         }
     }
 
+    /**
+     * Whether a record is that of a connection which has probably ended. Only its owner knows, so another member's copy
+     * counts only as a reported orphan, and never on the owner itself. Tombstones alone cannot block such a copy, because a
+     * slow member can keep it for longer than they last.
+     */
+    boolean isHearsay(NodeId from, DistroRecord<D> record) {
+        return record.kind() == ClientKind.CONNECTION
+                && !record.isTombstone()
+                && !isOwner(from, record.owner(), record.ownerIncarnation())
+                && (node.owns(record) || !reportedOrphans.containsKey(record.client()));
+    }
+
     /** Whether a reported orphan expired before its record arrived. The sender has dropped it too by now. */
     boolean isOver(Orphan mark, DistroRecord<D> record) {
         return mark.reason() == Reason.REPORTED_BY_PEER
@@ -163,12 +175,9 @@ final class Ownership<K, D> {
         return record.ownerIncarnation() < member.incarnation() ? restarted(record) : null;
     }
 
-    /** Marks a record that this node wrote and dropped. The node no longer knows whether the client is alive. */
+    /** Marks a heartbeat record that this node wrote and dropped. The node no longer knows whether the client is alive. */
     private Orphan givenBack(DistroRecord<D> record) {
-        long graceMillis = record.kind() == ClientKind.BEAT
-                ? lifetimeMillis(record)
-                : node.config().drainGrace().toMillis();
-        return until(record, node.nowMillis() + graceMillis, Reason.GIVEN_BACK);
+        return until(record, node.nowMillis() + lifetimeMillis(record), Reason.GIVEN_BACK);
     }
 
     /**

@@ -80,7 +80,7 @@ final class Receiver<K, D> {
      * @param ofBucket whether the record came in a bucket, which includes unchanged records
      */
     void receive(NodeId from, DistroRecord<D> record, @Nullable Collection<K> changedKeys, boolean ofBucket) {
-        if (!versioning.accept(record)) {
+        if (!versioning.accept(record) || ownership.isHearsay(from, record)) {
             return;
         }
         DistroRecord<D> known = replica.store().known(record.client());

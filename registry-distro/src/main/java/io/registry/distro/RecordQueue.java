@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Clients whose records wait to be sent to one peer, oldest first. A record is read only when its turn comes, so further
@@ -49,7 +50,12 @@ final class RecordQueue<K, D> {
 
     /** Gives up the rest of a client's record, if it has been begun. */
     void dropChunks(ClientId client) {
-        if (hasBegun(client)) {
+        dropChunksIf(client::equals);
+    }
+
+    /** Gives up the rest of the record that has been begun, if its client matches. */
+    void dropChunksIf(Predicate<ClientId> which) {
+        if (!chunks.isEmpty() && which.test(chunks.getFirst().client())) {
             chunks.clear();
         }
     }

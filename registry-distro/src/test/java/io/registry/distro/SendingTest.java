@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.registry.distro.message.DistroMessage.Digest;
 import io.registry.distro.message.DistroMessage.Sync;
 import io.registry.distro.message.DistroMessage.SyncAck;
+import io.registry.distro.message.RecordUpdate.Chunk;
+import io.registry.distro.message.RecordUpdate.Whole;
 import io.registry.distro.model.Buckets;
 import io.registry.distro.model.ClientKind;
 import io.registry.distro.testkit.Parts;
@@ -69,6 +71,24 @@ class SendingTest {
 
         assertThat(withData()).hasSize(2);
         assertThat(peer().waiting()).isEqualTo(1);
+    }
+
+    @Test
+    void theRestOfALargeRecordIsNotSentOnceItsConnectionHasEnded() {
+        Parts large = Parts.EMPTY;
+        for (int part = 0; part < 10; part++) {
+            large = large.with("service-" + part, "x".repeat(500_000));
+        }
+        a.node.publish(LINK, ClientKind.CONNECTION, large, large.values().keySet());
+        acknowledge(withData().get(0));
+        pass(100);
+
+        a.node.disconnected(LINK);
+        acknowledge(withData().get(1));
+        pass(100);
+
+        assertThat(withData().get(1).updates()).hasOnlyElementsOfType(Chunk.class);
+        assertThat(withData().get(2).updates()).containsExactly(new Whole<>(a.known(LINK)));
     }
 
     @ParameterizedTest
