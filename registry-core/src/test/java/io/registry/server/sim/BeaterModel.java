@@ -2,6 +2,7 @@ package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.Checksum;
+import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.engine.Chance;
 import io.registry.server.core.CoreFixture;
@@ -75,6 +76,10 @@ final class BeaterModel {
 
     String name() {
         return service.name() + "@" + ip;
+    }
+
+    ClientId id() {
+        return HeartbeatIds.of(service, ip, PORT);
     }
 
     ServiceKey service() {
@@ -295,7 +300,7 @@ final class BeaterModel {
             answerLater(entry, answer, Outcome.ERROR);
             return;
         }
-        NodeId route = entry.core().distro().routeOf(HeartbeatIds.of(service, ip, PORT), address());
+        NodeId route = entry.core().distro().routeOf(id(), address());
         command.apply(entry.instances()).whenComplete((result, problem) -> {
             Outcome outcome = outcome(result, problem);
             noteFailure(outcome);

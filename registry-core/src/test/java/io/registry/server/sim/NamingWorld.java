@@ -1,6 +1,7 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.sim.ClientReach;
 import io.registry.distro.sim.Flaws;
@@ -302,14 +303,20 @@ final class NamingWorld implements Troubled {
 
     /** Notes which instances registered something that no node knows any more. */
     void noteWhatIsLost() {
-        for (BeaterModel client : beaters) {
-            boolean known = processes().stream()
-                    .anyMatch(process -> client.version()
-                            .equals(NamingAgreement.shown(process, client.service())
-                                    .get(client.address())));
-            if (client.isSettled() && !known) {
-                client.contentIsLost();
-            }
+        beaters.forEach(this::noteIfLost);
+    }
+
+    /** Notes it if this client is such an instance. */
+    void noteIfLost(ClientId id) {
+        beaters.stream().filter(client -> client.id().equals(id)).forEach(this::noteIfLost);
+    }
+
+    private void noteIfLost(BeaterModel client) {
+        boolean known = processes().stream()
+                .anyMatch(process -> client.version()
+                        .equals(NamingAgreement.shown(process, client.service()).get(client.address())));
+        if (client.isSettled() && !known) {
+            client.contentIsLost();
         }
     }
 

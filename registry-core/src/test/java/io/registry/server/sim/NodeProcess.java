@@ -1,7 +1,10 @@
 package io.registry.server.sim;
 
 import io.registry.api.model.ServiceKey;
+import io.registry.distro.DistroChange;
+import io.registry.distro.DistroListener;
 import io.registry.distro.DistroProtocol;
+import io.registry.distro.model.Cause;
 import io.registry.distro.message.DistroMessage;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.model.NodeId;
@@ -32,6 +35,7 @@ import io.registry.server.core.replication.ServiceRepair;
 import io.registry.server.core.service.EmptyServiceSweep;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,13 +99,19 @@ final class NodeProcess {
                 members, new NoLog(), () -> clock.monotonicMillis() * 1_000_000, new NoOpPushObserver());
         this.core = Core.over(local, node.id(), distro, around, world.make().push(), LIMITS);
         this.index = new FlawedListener(local.services(), world.flaws());
-        local.replicas()
-                .subscribers(
-                        local.services(),
-                        local.replicas().subscribers().stream()
-                                .map(each -> each == local.services() ? index : each)
-                                .toList());
+        List<DistroListener<ServiceKey, ClientData>> listeners =
+                new ArrayList<>(local.replicas().subscribers());
+        listeners.replaceAll(each -> each == local.services() ? index : each);
+        listeners.add(this::noteIfLost);
+        local.replicas().subscribers(local.services(), listeners);
         handleMemberCalls();
+    }
+
+    /** A node that gives way drops its orphans, even if one is all that is left of a registration. */
+    private void noteIfLost(DistroChange<ServiceKey, ClientData> change) {
+        if (change.cause() == Cause.OUTDATED) {
+            world.noteIfLost(change.client());
+        }
     }
 
     /** Builds the parts beside the core that answer other members. They register themselves. */
