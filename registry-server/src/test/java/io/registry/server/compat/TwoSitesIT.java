@@ -54,6 +54,9 @@ class TwoSitesIT {
     /** An outage takes this long to become a problem. */
     private static final Duration PROBLEM_AFTER = Duration.ofSeconds(20);
 
+    /** If the provider is being rebalanced, a replaced instance stays for the 30 s of a migration, and is then pushed. */
+    private static final Duration LEAVES_WITHIN = Duration.ofSeconds(30 + 5);
+
     private static final Duration AGREE_MAX = Duration.ofMinutes(2);
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final String GROUP = "DEFAULT_GROUP";
@@ -317,7 +320,7 @@ class TwoSitesIT {
         void replaceAnInstance() {
             String service = SERVICES.get(turn++ % SERVICES.size());
             if (leaving(service).isEmpty()) {
-                leaving(service).put(registered(service).remove(), System.nanoTime() + AGREE_MAX.toNanos() / 4);
+                leaving(service).put(registered(service).remove(), System.nanoTime() + LEAVES_WITHIN.toNanos());
                 registered(service).add(newIp());
                 provider.registerAll(GROUP, service, hosts(registered(service)));
                 replaced++;
