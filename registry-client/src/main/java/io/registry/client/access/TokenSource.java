@@ -304,7 +304,7 @@ public final class TokenSource {
         }
         running = true;
         String path = contextPath + (v3 ? "/v3/auth/user/login" : "/v1/auth/users/login");
-        Outcome.of(http.login(path, Map.of("username", user), Map.of("password", password)), (answer, failure) -> {
+        Outcome.of(http.login(path, user, password), (answer, failure) -> {
             running = false;
             lastMillis = loop.nowMillis();
             unreachable = failure != null;

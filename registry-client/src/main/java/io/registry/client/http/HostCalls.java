@@ -56,8 +56,10 @@ final class HostCalls {
         }
     }
 
-    /** The start of a login's form, which has only this field. */
-    private static final String LOGIN_FORM = "password=";
+    /** The only field of a login's form. */
+    static final String PASSWORD_FIELD = "password";
+
+    private static final String LOGIN_FORM = PASSWORD_FIELD + "=";
 
     private final ClientLoop loop;
     private final Network network;

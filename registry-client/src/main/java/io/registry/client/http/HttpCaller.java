@@ -153,9 +153,10 @@ public final class HttpCaller {
     }
 
     /** Queues a login; see {@link #call}. */
-    public CompletableFuture<HttpAnswer> login(String path, Map<String, String> query, Map<String, String> form) {
-        String target = path + queryString(query);
-        return queue(Turn.FIRST, new QueuedCall("POST", target, encoded(form), null, true, new CompletableFuture<>()));
+    public CompletableFuture<HttpAnswer> login(String path, String user, String password) {
+        String target = path + queryString(Map.of("username", user));
+        String form = encoded(Map.of(HostCalls.PASSWORD_FIELD, password));
+        return queue(Turn.FIRST, new QueuedCall("POST", target, form, null, true, new CompletableFuture<>()));
     }
 
     private CompletableFuture<HttpAnswer> queue(Turn turn, QueuedCall call) {
