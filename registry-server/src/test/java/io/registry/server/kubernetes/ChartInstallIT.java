@@ -7,6 +7,7 @@ import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.containers.Docker;
 import io.registry.server.testkit.containers.Namespace;
 import io.registry.server.testkit.containers.Terminal;
+import java.util.Base64;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,7 @@ class ChartInstallIT {
     void refusesAScaleDownThatLeavesNoMajority() {
         host.run("helm install five docker/chart --set replicas=5");
         String keys = namespace.secret("five", "token-keys");
+        assertThat(Base64.getDecoder().decode(keys)).hasSizeGreaterThanOrEqualTo(32);
         ready("five-2", "five-3", "five-4");
 
         assertRefused("five --set replicas=1", "between a standalone server and a cluster");

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,13 +101,10 @@ class ChartTest {
     }
 
     @Test
-    void aNewInstallationGetsAKeyForItsLogins() throws Exception {
-        Run run = template("{}");
-        byte[] setting = Base64.getDecoder()
-                .decode(at(run.the("Secret"), "data", "token-keys").toString());
+    void aRenderingMakesNoKeyForLoginsBecauseTheNextOneWouldReplaceIt() throws Exception {
+        Run run = template("replicas: 1");
 
-        assertThat(Base64.getDecoder().decode(setting)).hasSizeGreaterThanOrEqualTo(32);
-        assertThat(run.out()).contains("key: token-keys, optional: true");
+        assertThat(run.out()).contains("key: token-keys, optional: true").doesNotContain("token-keys: ");
         assertThat(template("env: [{name: REGISTRY_ACCESS_TOKEN_KEYS, value: mine}]")
                         .out())
                 .containsOnlyOnce("REGISTRY_ACCESS_TOKEN_KEYS")
