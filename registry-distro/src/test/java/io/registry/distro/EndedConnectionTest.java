@@ -75,8 +75,8 @@ class EndedConnectionTest {
     private void announce(DistroRecord<Parts> record) {
         RecordUpdate<String, Parts> reference =
                 new Reference<>(LINK, record.owner(), 1, record.version(), UP.sum(), false);
-        BucketPart<String, Parts> part =
-                new BucketPart<>(Buckets.of(LINK), 10, 0, 1, List.of(reference), List.of(new Orphaned(LINK, 20_000)), 0);
+        BucketPart<String, Parts> part = new BucketPart<>(
+                Buckets.of(LINK), 10, 0, 1, List.of(reference), List.of(new Orphaned(LINK, 20_000)), 0);
         a.node.onMessage(new BucketSync<>(B, 1, 1, 10, Buckets.NONE, List.of(part)));
     }
 

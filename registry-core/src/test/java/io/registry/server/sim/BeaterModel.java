@@ -40,7 +40,7 @@ final class BeaterModel {
         ERROR
     }
 
-    /** When a node answered a heartbeat. */
+    /** When a node answered a call. */
     record Answered(NodeId node, long millis) {}
 
     private final NamingWorld world;
@@ -61,6 +61,9 @@ final class BeaterModel {
 
     /** The node that executed the last successful call. */
     private @Nullable NodeId owner;
+
+    /** The node that executed the last successful registration, and when the client heard of it. */
+    private @Nullable Answered lastRegistration;
 
     private boolean contentLost;
     private boolean overtakable;
@@ -206,13 +209,18 @@ final class BeaterModel {
             }
         } else if (deregistrationsLeft > 0) {
             deregistrationsLeft--;
+            long sentMillis = world.loop().nowMillis();
             call(
                     node -> node.deregister(CoreFixture.CALLER, service, CoreFixture.at(ip, PORT)),
-                    outcome -> deregistered(of, outcome));
+                    outcome -> deregistered(of, sentMillis, outcome));
         }
     }
 
     private void registered(int of, String sent, Outcome outcome) {
+        if (outcome == Outcome.DONE) {
+            lastRegistration =
+                    new Answered(Objects.requireNonNull(owner), world.loop().nowMillis());
+        }
         if (alive && of == life && outcome == Outcome.DONE && sent.equals(version)) {
             sentAll = true;
             contentLost = false;
@@ -227,12 +235,22 @@ final class BeaterModel {
         return overtakable;
     }
 
-    private void deregistered(int of, Outcome outcome) {
+    private void deregistered(int of, long sentMillis, Outcome outcome) {
         if (outcome == Outcome.DONE && !alive && of == life) {
             deregistrationsLeft = 0;
-            world.checks().deregistered(service, address(), Objects.requireNonNull(owner));
+            if (!clocksMayReverse(sentMillis)) {
+                world.checks().deregistered(service, address(), Objects.requireNonNull(owner));
+            }
         }
         again(outcome);
+    }
+
+    /** Whether another node has executed the registration, and so shortly before that two clocks can differ by more. */
+    private boolean clocksMayReverse(long sentMillis) {
+        return lastRegistration != null
+                && !lastRegistration.node().equals(owner)
+                && sentMillis - lastRegistration.millis()
+                        < 2L * world.plan().mischief().skewMillis();
     }
 
     private void again(Outcome outcome) {

@@ -30,6 +30,8 @@
  *       stalled member executes a timed-out request late, or if clocks are wrong and the member that detected the
  *       conflict died or lost the client. It also happens if only a member that then crashed had the newer one, because
  *       saved instances give way.
+ *   <li>When the responsible member changes, an HTTP client's registration can outlast its deregistration until it times
+ *       out. That takes two clocks which differ by more than the time between the two calls.
  *   <li>A pause, like a partition, can hide a live instance, or bring a deregistered one back as an orphan.
  *       {@code Anomalies} counts both.
  *   <li>A heartbeat with the instance's data that arrives over 5 s after the deregistration registers it again, until it
