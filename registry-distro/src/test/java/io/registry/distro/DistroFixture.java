@@ -114,6 +114,14 @@ final class DistroFixture {
         node.onMessage(new DistroMessage.Digest<>(B, 1, NodeState.READY, false, 0, BucketSums.ZERO, Buckets.ALL));
     }
 
+    /** Lets time pass while the other node stays up. */
+    void passSecondsWithB(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            digestOfB();
+            time.pass(Duration.ofSeconds(1));
+        }
+    }
+
     /** A record as another node would send it. */
     static DistroRecord<Parts> fromB(
             ClientId client, ClientKind kind, Version stamp, @Nullable Parts data, Cause cause) {

@@ -20,7 +20,6 @@ import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.Version;
 import io.registry.distro.testkit.Parts;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class EndedConnectionTest {
     @Test
     void anOrphanThatArrivesInTimeIsTaken() {
         announce(recordOf(GONE));
-        passSeconds(5);
+        a.passSecondsWithB(5);
 
         deliver(recordOf(GONE));
 
@@ -51,7 +50,7 @@ class EndedConnectionTest {
     @Test
     void anOrphanThatArrivesMinutesAfterItsDeadlineIsNotTaken() {
         announce(recordOf(GONE));
-        passSeconds(120);
+        a.passSecondsWithB(120);
 
         deliver(recordOf(GONE));
 
@@ -82,12 +81,5 @@ class EndedConnectionTest {
 
     private void deliver(DistroRecord<Parts> record) {
         a.node.onMessage(new Sync<>(B, 1, 2, List.of(new Whole<>(record))));
-    }
-
-    private void passSeconds(int seconds) {
-        for (int second = 0; second < seconds; second++) {
-            a.digestOfB();
-            a.time.pass(Duration.ofSeconds(1));
-        }
     }
 }

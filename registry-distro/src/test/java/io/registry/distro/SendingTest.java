@@ -36,11 +36,11 @@ class SendingTest {
 
     @Test
     void aPeerThatAcknowledgesLateGetsOnlyProbes() {
-        passSeconds(60);
+        a.passSecondsWithB(60);
         List<Sync<String, Parts>> all = syncs();
 
         all.forEach(this::acknowledge);
-        passSeconds(5);
+        a.passSecondsWithB(5);
 
         assertThat(syncs())
                 .isEqualTo(all)
@@ -52,7 +52,7 @@ class SendingTest {
 
     @Test
     void aMessageIsSentOnceMoreWhenTheProbesBehindItAreAcknowledged() {
-        passSeconds(10);
+        a.passSecondsWithB(10);
 
         syncs().stream().skip(1).forEach(this::acknowledge);
 
@@ -117,13 +117,6 @@ class SendingTest {
 
     private void acknowledge(Sync<String, Parts> sync) {
         a.node.onMessage(new SyncAck<>(B, 1, 1, sync.sequence(), List.of(), false));
-    }
-
-    private void passSeconds(int seconds) {
-        for (int second = 0; second < seconds; second++) {
-            a.digestOfB();
-            pass(1_000);
-        }
     }
 
     private void pass(int millis) {
