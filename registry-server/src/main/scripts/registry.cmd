@@ -36,10 +36,8 @@ if "%FIRST:~0,2%"=="--" if not "%FIRST:.=%"=="%FIRST%" goto server
 
 rem A command stays in the caller's directory, and ends before the optimizing compiler pays off.
 set "OPTIONS=%OPTIONS% -XX:TieredStopAtLevel=1"
-rem It must not start the server's agents. Only delayed expansion is safe with every sign in these variables.
-setlocal EnableDelayedExpansion
+rem It must not start the server's agents.
 for %%v in (JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS) do if defined %%v call :ignore_server_options %%v
-setlocal DisableDelayedExpansion
 goto run
 
 :server
@@ -53,7 +51,7 @@ rem The server would warn of a variable that is none of its settings.
 set "REGISTRY_HOME="
 
 :run
-"%JAVA%" %OPTIONS% %JAVA_OPTS% -jar "%JAR%" %*
+"%JAVA%" %OPTIONS:""="% %JAVA_OPTS% -jar "%JAR%" %*
 set "STATUS=%ERRORLEVEL%"
 goto end
 
@@ -77,13 +75,26 @@ if "%~1"=="" if not "%STATUS%"=="0" if not "%STATUS%"=="130" pause
 exit /b %STATUS%
 
 rem Turns these options in a variable into system properties that nothing reads, as the script "registry" does.
+rem Quotes are doubled meanwhile, so that signs such as the ampersand stay quoted.
+rem A variable without such options is left alone.
 :ignore_server_options
-for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) do call :ignore %1 %%o
-for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC) do call :ignore %1 %%o
+call set "GIVEN=%%%1:"=""%%"
+set "KEPT=%GIVEN%"
+for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) do call :ignore %%o
+for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC) do call :ignore %%o
+if "%KEPT%"=="%GIVEN%" exit /b
+if "%1"=="JAVA_OPTS" goto replace_java_opts
+rem The JVM reads the other variables itself, and takes single quotes as well.
+set "%1=%KEPT:""='%"
+exit /b
+
+:replace_java_opts
+set "OPTIONS=%OPTIONS% %KEPT%"
+set "JAVA_OPTS="
 exit /b
 
 :ignore
-set "%1=!%1:%2=-Dignored%2!"
+call set "KEPT=%%KEPT:%1=-Dignored%1%%"
 exit /b
 
 rem Sets VERSION, and SERVER_VM if the JVM has the optimizing compiler. An agent must not take this JVM for a server.

@@ -45,6 +45,16 @@ class WindowsCommandsIT extends OnWindows {
     }
 
     @Test
+    void aCommandGetsAVariableWithoutAgentsAsItIs() throws IOException {
+        String output = windows.run(
+                "set JAVA_TOOL_OPTIONS=-Downer=\"O'Brien & sons\"",
+                "set JAVA_OPTS=-XshowSettings:properties",
+                REGISTRY + "--version");
+
+        assertThat(output).contains("owner = O'Brien & sons");
+    }
+
+    @Test
     void aConsoleTakesAndShowsChineseText() throws IOException {
         registry("config put G/typed --text \"超时时间: 3\"");
 
