@@ -78,9 +78,13 @@ final class WorkingApplication implements AutoCloseable {
                 return naming.query(GROUP, name, "").size();
             }
 
+            /** This client can fail a write at the moment of its move to another member. The manual says to repeat it. */
             @Override
             public void publish(String text) {
-                assertThat(config.call("publish", name, GROUP, text)).containsExactly("true");
+                if (!config.call("publish", name, GROUP, text).equals(List.of("true"))) {
+                    System.out.println(name + " repeats a write at " + Instant.now());
+                    assertThat(config.call("publish", name, GROUP, text)).containsExactly("true");
+                }
             }
 
             @Override
