@@ -29,8 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three members of a release are upgraded one after another, all downgraded, upgraded again and finalized, under
- * {@link Writers} and {@link WatchedLists}. At each stage, all members take writes of every kind that the release knows.
- * Nothing acknowledged is lost, no list is short, and the level stays until the end, although a member is emptied.
+ * {@link Writers} and {@link WatchedLists}, and with a {@link FullHistory}. At each stage, all members take writes of every
+ * kind that the release knows. Nothing acknowledged is lost, no list is short, the members agree on the versions, and the
+ * level stays until the end, although a member is emptied.
  *
  * <p>{@code -Dtests.upgrade.from} names the releases, such as {@code 1.3.0,1.4.0}. They are built into
  * {@code target/foreign}.
@@ -65,10 +66,14 @@ class RollingUpgradeIT {
             throws IOException, InterruptedException {
         Path released = ReleasedServer.startScript(release);
         List<TestServer> upgraded = new ArrayList<>();
-        try (TestCluster cluster = TestCluster.forkOn(new LoopbackNetwork(Ports::free), 3, node -> {
-            upgraded.add(node);
-            return node.startedBy(released);
-        })) {
+        try (TestCluster cluster = TestCluster.forkOn(
+                new LoopbackNetwork(Ports::free),
+                3,
+                node -> {
+                    upgraded.add(node);
+                    return node.startedBy(released);
+                },
+                FullHistory.SETTING)) {
             List<String> members =
                     cluster.nodes().stream().map(TestServer::address).toList();
             try (WatchedLists lists = new WatchedLists(cluster);
@@ -85,6 +90,8 @@ class RollingUpgradeIT {
                 writers.awaitWrite(members.get(0));
                 // The account comes first, because a member may refuse it while it hashes the passwords of the writers.
                 drainAndCreateAccount(members.get(0));
+                FullHistory history = new FullHistory(members);
+                history.fill();
                 writers.start();
                 writers.awaitAllKinds();
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
@@ -102,6 +109,7 @@ class RollingUpgradeIT {
                     });
                     writers.awaitAllKinds();
                     assertDrainAndAccount(members, writers);
+                    history.evictAndCompare();
                     assertLevel(level, members);
                     System.out.println(step + " of " + running.address() + ": " + writers.summary());
                 };
@@ -146,6 +154,7 @@ class RollingUpgradeIT {
                         gray("grayName", "all", "percent", 100, "content", "gray"));
                 assertLevel(FeatureLevel.SUPPORTED, members);
                 assertServed("gray", members, writers);
+                history.evictAndCompare();
                 writers.readFinalState();
                 writers.compareVersions();
                 System.out.println("at the end: " + writers.summary());
