@@ -84,7 +84,9 @@ for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) d
 for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC) do call :ignore %%o
 if "%KEPT%"=="%GIVEN%" exit /b
 if "%1"=="JAVA_OPTS" goto replace_java_opts
-rem The JVM reads the other variables itself, and takes single quotes as well.
+rem The JVM reads the other variables itself, and takes single quotes as well. An apostrophe would pair with those, so a
+rem variable with both kinds is left alone.
+if not "%KEPT:'=%"=="%KEPT%" if not "%KEPT:""=%"=="%KEPT%" exit /b
 set "%1=%KEPT:""='%"
 exit /b
 

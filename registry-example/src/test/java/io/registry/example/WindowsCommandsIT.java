@@ -55,6 +55,19 @@ class WindowsCommandsIT extends OnWindows {
     }
 
     @Test
+    void aCommandKeepsAnApostropheBesideAnOptionOfTheServer() throws IOException {
+        String output = windows.run(
+                "set JAVA_TOOL_OPTIONS=-Xlog:gc:file=gc.log -Downer=\"O'Brien & sons\"",
+                "set JDK_JAVA_OPTIONS='-javaagent:C:\\no such\\agent.jar' -Dfirst='a b'",
+                "set JAVA_OPTS=-agentlib:none -XshowSettings:properties -Dsecond=\"c'd e\"",
+                REGISTRY + "--version");
+
+        assertThat(output)
+                .contains("owner = O'Brien & sons", "first = a b", "second = c'd e")
+                .contains("registry-server " + VERSION);
+    }
+
+    @Test
     void aConsoleTakesAndShowsChineseText() throws IOException {
         registry("config put G/typed --text \"超时时间: 3\"");
 
