@@ -36,8 +36,8 @@ import org.springframework.boot.ssl.SslManagerBundle;
 
 /**
  * Follows {@code docs/changing-secrets.md} on three members with login and TLS, while nacos-client and this project's
- * client work. No instance leaves, no call or write fails, and each old secret is refused afterwards. Only the life of a
- * login differs from its default.
+ * client work. No instance leaves, and each old secret is refused afterwards. No call fails, except that nacos-client may
+ * repeat one write when a member restarts. Only the life of a login differs from its default.
  */
 @Tag("access")
 @Tag("long")
@@ -175,6 +175,7 @@ class ChangingSecretsIT {
         List<String> settings = new ArrayList<>(secrets);
         settings.addAll(List.of(keys, reader("new-reader")));
         for (TestServer member : List.copyOf(cluster.nodes())) {
+            deployed.forEach(WorkingApplication::expectMove);
             member.stop();
             TestServer changed = cluster.changed(member, settings.toArray(String[]::new));
             cluster.replace(member, changed);

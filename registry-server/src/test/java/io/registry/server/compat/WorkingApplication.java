@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -37,7 +38,8 @@ final class WorkingApplication implements AutoCloseable {
 
         int listed();
 
-        void publish(String text);
+        /** Returns false if nacos-client says that the write has failed. The other client throws instead. */
+        boolean publish(String text);
 
         /** Returns the sizes of the lists that were pushed. */
         List<Integer> pushed();
@@ -50,6 +52,7 @@ final class WorkingApplication implements AutoCloseable {
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicBoolean mayRepeat = new AtomicBoolean();
 
     private WorkingApplication(String name, Client client) {
         this.name = name;
@@ -78,13 +81,9 @@ final class WorkingApplication implements AutoCloseable {
                 return naming.query(GROUP, name, "").size();
             }
 
-            /** This client can fail a write at the moment of its move to another member. The manual says to repeat it. */
             @Override
-            public void publish(String text) {
-                if (!config.call("publish", name, GROUP, text).equals(List.of("true"))) {
-                    System.out.println(name + " repeats a write at " + Instant.now());
-                    assertThat(config.call("publish", name, GROUP, text)).containsExactly("true");
-                }
+            public boolean publish(String text) {
+                return config.call("publish", name, GROUP, text).equals(List.of("true"));
             }
 
             @Override
@@ -120,8 +119,9 @@ final class WorkingApplication implements AutoCloseable {
             }
 
             @Override
-            public void publish(String text) {
+            public boolean publish(String text) {
                 config.publishConfig(name, GROUP, text, "text");
+                return true;
             }
 
             @Override
@@ -146,7 +146,17 @@ final class WorkingApplication implements AutoCloseable {
 
     private void work() {
         attempt(() -> assertThat(client.listed()).as("listed instances").isEqualTo(1));
-        attempt(() -> client.publish("calls=" + calls));
+        attempt(this::publish);
+    }
+
+    private void publish() {
+        String text = "calls=" + calls;
+        boolean published = client.publish(text);
+        if (!published && mayRepeat.getAndSet(false)) {
+            System.out.println(name + " repeats a write at " + Instant.now());
+            published = client.publish(text);
+        }
+        assertThat(published).as("the write of %s has succeeded", text).isTrue();
     }
 
     private void attempt(Runnable call) {
@@ -158,10 +168,19 @@ final class WorkingApplication implements AutoCloseable {
         calls.incrementAndGet();
     }
 
+    /**
+     * Lets nacos-client repeat one write before the end of the next {@link #assertUndisturbed}. That client can fail a
+     * write at the moment of its move to another member, and the manual says to repeat it.
+     */
+    void expectMove() {
+        mayRepeat.set(true);
+    }
+
     /** Waits for some more calls, and fails if any call so far has failed or the instance has left a list. */
     void assertUndisturbed(String when) {
         int enough = calls.get() + 6;
         Await.until("calls of " + name, PATIENCE, () -> calls.get() >= enough);
+        mayRepeat.set(false);
         List<Integer> pushed = client.pushed();
         assertThat(failures).as("failed calls of %s %s", name, when).isEmpty();
         assertThat(pushed.subList(pushed.indexOf(1), pushed.size()))
