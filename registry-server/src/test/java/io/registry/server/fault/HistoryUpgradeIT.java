@@ -3,8 +3,7 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.compat.ReleasedServer;
-import io.registry.server.testkit.Await;
-import io.registry.server.testkit.Http;
+import io.registry.server.fault.HistoryWriter.Entry;
 import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.TestCluster;
@@ -12,14 +11,9 @@ import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,9 +28,6 @@ class HistoryUpgradeIT {
 
     private static final String ENTRY = "/v3/admin/cs/config";
     private static final String SIZE = "--registry.config.history.size=128KB";
-    private static final Duration SETTLED = Duration.ofSeconds(60);
-
-    private record Entry(String namespace, String group, String dataId, int length) {}
 
     private static final Entry EDITED = new Entry("public", "G", "edited", 5_000);
     private static final Entry DELETED = new Entry("public", "G", "deleted", 5_000);
@@ -52,8 +43,7 @@ class HistoryUpgradeIT {
         void run(String step, List<TestServer> members, boolean finalized);
     }
 
-    private final Set<Entry> written = new LinkedHashSet<>();
-    private int writes;
+    private final HistoryWriter writer = new HistoryWriter();
     private int previews;
 
     @Test
@@ -105,11 +95,10 @@ class HistoryUpgradeIT {
 
     /** People change and delete an entry, and Dubbo is redeployed. */
     private void redeployDubbo(String step, List<TestServer> members, boolean finalized) {
-        publish(members, EDITED);
-        publish(members, DELETED);
-        delete(members, DELETED);
-        DEFINITIONS.forEach(definition -> publish(members, definition));
-        DEFINITIONS.forEach(definition -> publish(members, definition));
+        writer.publish(addresses(members), EDITED);
+        comeAndGo(members, List.of(DELETED));
+        DEFINITIONS.forEach(definition -> writer.publish(addresses(members), definition));
+        DEFINITIONS.forEach(definition -> writer.publish(addresses(members), definition));
 
         Map<Entry, List<String>> versions = agreedVersions(step, members);
         if (finalized) {
@@ -124,7 +113,7 @@ class HistoryUpgradeIT {
     private void deleteByMistake(String step, List<TestServer> members, boolean finalized) {
         comeAndGo(members, nextPreviews(Math.max(0, 70 - previews)));
         List<Entry> mistakes = IntStream.range(0, 3)
-                .mapToObj(i -> new Entry("prod", "G", "orders-" + writes + "-" + i, 1_500))
+                .mapToObj(i -> new Entry("prod", "G", "orders-" + writer.writes() + "-" + i, 1_500))
                 .toList();
         comeAndGo(members, mistakes);
         comeAndGo(members, nextPreviews(6));
@@ -161,8 +150,8 @@ class HistoryUpgradeIT {
 
     private void comeAndGo(List<TestServer> members, List<Entry> entries) {
         for (Entry entry : entries) {
-            publish(members, entry);
-            delete(members, entry);
+            writer.publish(addresses(members), entry);
+            writer.delete(addresses(members), entry);
         }
     }
 
@@ -184,41 +173,10 @@ class HistoryUpgradeIT {
         member.http()
                 .get(ENTRY, "groupName", "G", "dataId", "absent", "consistent", true)
                 .expect(404);
-        Map<Entry, List<String>> ids = new LinkedHashMap<>();
-        for (Entry entry : written) {
-            ids.put(
-                    entry,
-                    member.http()
-                            .get("/v3/admin/cs/history/list", name(entry))
-                            .data()
-                            .required("pageItems")
-                            .valueStream()
-                            .map(version -> version.required("id").asString())
-                            .toList());
-        }
-        return ids;
+        return writer.versions(member.address());
     }
 
-    private void publish(List<TestServer> members, Entry entry) {
-        written.add(entry);
-        String text = (writes + "x".repeat(entry.length())).substring(0, entry.length());
-        write(members, http -> http.form("content", text).post(ENTRY, name(entry)));
-    }
-
-    private void delete(List<TestServer> members, Entry entry) {
-        write(members, http -> http.delete(ENTRY, name(entry)));
-    }
-
-    private static Object[] name(Entry entry) {
-        return new Object[] {"namespaceId", entry.namespace(), "groupName", entry.group(), "dataId", entry.dataId()};
-    }
-
-    /** The members take turns, so that commands of both versions evict. */
-    private void write(List<TestServer> members, Function<Http, Http.Response> call) {
-        TestServer member = members.get(writes++ % members.size());
-        Await.until(
-                "a write through " + member.address(),
-                SETTLED,
-                () -> call.apply(member.http()).statusCode() == 200);
+    private static List<String> addresses(List<TestServer> servers) {
+        return servers.stream().map(TestServer::address).toList();
     }
 }
