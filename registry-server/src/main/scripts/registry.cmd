@@ -86,7 +86,10 @@ if "%KEPT%"=="%GIVEN%" exit /b
 if "%1"=="JAVA_OPTS" goto replace_java_opts
 rem The JVM reads the other variables itself, and takes single quotes as well. An apostrophe would pair with those, so a
 rem variable with both kinds is left alone.
-if not "%KEPT:'=%"=="%KEPT%" if not "%KEPT:""=%"=="%KEPT%" exit /b
+if "%KEPT:'=%"=="%KEPT%" goto replace_variable
+if not "%KEPT:""=%"=="%KEPT%" exit /b
+
+:replace_variable
 set "%1=%KEPT:""='%"
 exit /b
 
