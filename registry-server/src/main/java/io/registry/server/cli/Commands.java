@@ -343,7 +343,10 @@ public final class Commands {
     }
 
     private static CommandLine parser(List<String> words) {
+        // Picocli would take the value in --text=--wait for that option. UsageErrors still refuses --text --wait.
+        boolean attachesOption = words.stream().anyMatch(word -> word.matches("(?s)-[\\w-]+=-.+"));
         return parser(root(), words)
+                .setAllowOptionsAsOptionParameters(attachesOption)
                 .setExpandAtFiles(false)
                 .setInterpolateVariables(false)
                 .setPosixClusteredShortOptionsAllowed(false)

@@ -85,6 +85,19 @@ class ConfigCommandsTest {
         assertThat(shell.ok("config get G/a")).isEqualTo(text);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--wait", "--timeout=30 for orders", "-h"})
+    void aValueBehindAnEqualsSignMayLookLikeAnOption(String value) {
+        shell.ok("config put G/a", "--text=" + value, "--message=" + value);
+
+        assertThat(shell.ok("config get G/a")).isEqualTo(value);
+        assertThat(history("G/a")).singleElement().asString().contains(value);
+        assertThat(shell.run("config put G/a", "--text=" + value, "--message", "--cas=0")
+                        .is(2)
+                        .err())
+                .contains("--message: no value");
+    }
+
     @Test
     void whatDubboGeneratesCanBeLeftAloneAndItsRulesAreCheckedAsYaml() throws IOException {
         String definition = "dubbo/demo.Greeter:::provider:demo";
