@@ -27,6 +27,7 @@ class StalledDiskIT {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String LOG_FAILED = "the Raft log cannot be written";
     private static final String HANDED_OVER = "leadership transferred, because the disk of this member has stalled";
+    private static final String UNSYNCED = "/v1/cs/configs?group=g&dataId=unsynced";
 
     @Test
     void aServerAcknowledgesNoWriteBeforeItIsSynced() {
@@ -69,7 +70,7 @@ class StalledDiskIT {
         }
     }
 
-    /** The leader repeats the entry, which the follower by then has in its memory. */
+    /** The leader repeats the entry, which the follower has in its memory, and in its file when it reopens the log. */
     @Test
     void aFollowerWhoseSyncFailsDoesNotCountForTheMajority() {
         try (TestCluster cluster = cluster()) {
@@ -80,10 +81,17 @@ class StalledDiskIT {
 
             StallingDisk.fail(followers.get(0));
 
-            assertThat(write(leader).statusCode()).isEqualTo(500);
+            Http http = leader.http().anonymous();
+            http.post(UNSYNCED, "content", "text").expect(500);
             Await.until(
                     "the log says why", PATIENCE, () -> followers.get(0).log().contains(LOG_FAILED));
             assertThat(write(leader).statusCode()).isEqualTo(500);
+            Await.until(
+                    "the follower does not reopen a log that it cannot sync",
+                    PATIENCE,
+                    () -> followers.get(0).log().contains("cannot reopen the Raft log"));
+            assertThat(followers.get(0).log()).doesNotContain("Raft log reopened");
+            http.get(UNSYNCED).expect(404);
             StallingDisk.resume(followers.get(0));
             awaitWrite(leader);
         }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the Raft log segments before Ratis opens them. A torn last entry in the open segment was never acknowledged
+ * Checks and syncs the Raft log before Ratis opens it. A torn last entry in the open segment was never acknowledged
  * and is truncated. Any other corruption fails the startup, because it may hide acknowledged entries. Ratis itself
  * either fails even on a torn last entry, or skips any corruption.
  *
@@ -56,7 +56,7 @@ public final class LogFiles {
     }
 
     /**
-     * Throws {@link UnusableLogException} if a segment is corrupt.
+     * Syncs the open segment. Throws {@link UnusableLogException} if a segment is corrupt.
      *
      * @return the index of each segment's last entry, by that of its first
      */
@@ -136,6 +136,7 @@ public final class LogFiles {
     private static void checkOpen(Path file, Scan scan) throws IOException {
         int end = scan.end();
         if (end >= scan.used()) {
+            sync(file, scan.bytes, end);
             return;
         }
         if (!scan.isTorn(end)) {
@@ -150,14 +151,28 @@ public final class LogFiles {
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(end);
-            channel.force(true);
         }
+        sync(file, scan.bytes, end);
         LOG.warn(
                 "truncated the incomplete last entry of the Raft log; it was never acknowledged: file={}"
                         + " offset={} bytes={}",
                 file,
                 end,
                 scan.used() - end);
+    }
+
+    /**
+     * Ratis takes every entry that it finds for synced, but a crash or a failed sync leaves some in the page cache alone.
+     * They are written again first, because Linux marks the pages of a failed sync as clean.
+     */
+    private static void sync(Path file, byte[] bytes, int length) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            ByteBuffer entries = ByteBuffer.wrap(bytes, 0, length);
+            while (entries.hasRemaining()) {
+                channel.write(entries);
+            }
+            channel.force(true);
+        }
     }
 
     private static UnusableLogException damaged(Path file, int offset, String otherRemedy) {
