@@ -244,12 +244,12 @@ public final class Commands {
             terminal.out().println(AboutCommand.answer(args));
             return 0;
         }
+        List<String> words = commandFirst(args);
         ParseResult parsed;
         try {
-            List<String> words = commandFirst(args);
             parsed = parser(words).parseArgs(words.toArray(String[]::new));
         } catch (ParameterException e) {
-            return refuse(e.getCommandLine(), UsageErrors.describe(e), terminal);
+            return refuse(e.getCommandLine(), UsageErrors.describe(e, words), terminal);
         }
         while (parsed.hasSubcommand() && !parsed.isUsageHelpRequested() && !parsed.isVersionHelpRequested()) {
             parsed = parsed.subcommand();
@@ -343,10 +343,9 @@ public final class Commands {
     }
 
     private static CommandLine parser(List<String> words) {
-        // Picocli would take the value in --text=--wait for that option. UsageErrors still refuses --text --wait.
-        boolean attachesOption = words.stream().anyMatch(word -> word.matches("(?s)-[\\w-]+=-.+"));
         return parser(root(), words)
-                .setAllowOptionsAsOptionParameters(attachesOption)
+                // Picocli would refuse --text=--wait like --text --wait. UsageErrors tells them apart.
+                .setAllowOptionsAsOptionParameters(true)
                 .setExpandAtFiles(false)
                 .setInterpolateVariables(false)
                 .setPosixClusteredShortOptionsAllowed(false)

@@ -3,7 +3,9 @@ package io.registry.server.cli;
 import io.registry.server.cli.shell.UsageError;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,8 +18,12 @@ final class UsageErrors {
 
     private UsageErrors() {}
 
-    static String describe(ParameterException error) {
+    static String describe(ParameterException error, List<String> words) {
         CommandSpec command = error.getCommandLine().getCommandSpec();
+        OptionSpec withoutValue = followedByOption(command, words);
+        if (withoutValue != null) {
+            return missing(withoutValue);
+        }
         if (error instanceof CommandLine.UnmatchedArgumentException unmatched) {
             String argument = unmatched.getUnmatched().get(0);
             if (!command.subcommands().isEmpty()) {
@@ -65,6 +71,10 @@ final class UsageErrors {
     /** Refuses what picocli accepts: the empty value of an unset shell variable, and an option in place of a value. */
     static void check(ParseResult parsed) throws UsageError {
         List<String> words = parsed.originalArgs();
+        OptionSpec withoutValue = followedByOption(parsed.commandSpec(), words);
+        if (withoutValue != null) {
+            throw new UsageError(missing(withoutValue));
+        }
         for (ArgSpec argument : parsed.matchedArgs()) {
             if (argument.type() == boolean.class) {
                 if (words.stream().anyMatch(word -> word.startsWith(name(argument) + "="))) {
@@ -73,7 +83,7 @@ final class UsageErrors {
                 continue;
             }
             for (String value : argument.originalStringValues()) {
-                if (value.isBlank() || argument.isOption() && value.matches("--[a-z].*") && words.contains(value)) {
+                if (value.isBlank()) {
                     throw new UsageError(missing(argument));
                 }
                 // The JVM has replaced the bytes that the locale cannot decode.
@@ -83,6 +93,21 @@ final class UsageErrors {
                 }
             }
         }
+    }
+
+    /** Returns the first option that has another option in place of its value. A value behind "=" may be any text. */
+    private static @Nullable OptionSpec followedByOption(CommandSpec command, List<String> words) {
+        Map<String, OptionSpec> options = command.optionsMap();
+        for (int at = 0; at + 1 < words.size() && !words.get(at).equals("--"); at++) {
+            OptionSpec option = options.get(words.get(at));
+            String next = words.get(at + 1);
+            if (option != null
+                    && option.type() != boolean.class
+                    && (next.matches("--[a-z].*") || options.containsKey(next.split("=", 2)[0]))) {
+                return option;
+            }
+        }
+        return null;
     }
 
     private static String missing(ArgSpec argument) {

@@ -77,6 +77,7 @@ class CommandsTest {
             status --server=nacos:hush      | status: --server: nacos:... (expected: HOST:PORT
             status --server --token=hush    | status: --server: no value
             status --server --password=hush | status: --server: no value
+            status --server --user hush     | status: --server: no value
             status -phush                   | status: -p: unknown option
             status --server=                | status: --server: no value
             status --server=a:70000         | status: --server: a:70000 (expected: HOST:PORT, [IPV6]:PORT, or an http

@@ -99,6 +99,16 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void eachValueIsJudgedByItselfAndNotByTheRestOfTheLine() {
+        assertThat(shell.run("config put G/a --text=-1 -m -h").is(2).err()).contains("--message: no value");
+
+        shell.ok("config put G/a --text=--wait --wait");
+
+        assertThat(shell.ok("config get G/a")).isEqualTo("--wait");
+        assertThat(history("G/a")).hasSize(1);
+    }
+
+    @Test
     void whatDubboGeneratesCanBeLeftAloneAndItsRulesAreCheckedAsYaml() throws IOException {
         String definition = "dubbo/demo.Greeter:::provider:demo";
         shell.ok("config put --text={}", definition);
