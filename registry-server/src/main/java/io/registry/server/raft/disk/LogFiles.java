@@ -135,11 +135,8 @@ public final class LogFiles {
 
     private static void checkOpen(Path file, Scan scan) throws IOException {
         int end = scan.end();
-        if (end >= scan.used()) {
-            sync(file, scan.bytes, end);
-            return;
-        }
-        if (!scan.isTorn(end)) {
+        boolean incomplete = end < scan.used();
+        if (incomplete && !scan.isTorn(end)) {
             // A power cut can lose some pages of an unacknowledged batch and keep later ones. A bad disk looks the
             // same.
             throw damaged(
@@ -150,24 +147,18 @@ public final class LogFiles {
                             + " drops all later entries, so it loses acknowledged writes if the damage has another cause");
         }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(end);
-        }
-        sync(file, scan.bytes, end);
-        LOG.warn(
-                "truncated the incomplete last entry of the Raft log; it was never acknowledged: file={}"
-                        + " offset={} bytes={}",
-                file,
-                end,
-                scan.used() - end);
-    }
-
-    /**
-     * Ratis takes every entry that it finds for synced, but a crash or a failed sync leaves some in the page cache alone.
-     * They are written again first, because Linux marks the pages of a failed sync as clean.
-     */
-    private static void sync(Path file, byte[] bytes, int length) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            ByteBuffer entries = ByteBuffer.wrap(bytes, 0, length);
+            if (incomplete) {
+                channel.truncate(end);
+                LOG.warn(
+                        "truncated the incomplete last entry of the Raft log; it was never acknowledged: file={}"
+                                + " offset={} bytes={}",
+                        file,
+                        end,
+                        scan.used() - end);
+            }
+            // Ratis takes every entry that it finds for synced, but a crash or a failed sync leaves some in the page
+            // cache alone. They are written again first, because Linux marks the pages of a failed sync as clean.
+            ByteBuffer entries = ByteBuffer.wrap(scan.bytes, 0, end);
             while (entries.hasRemaining()) {
                 channel.write(entries);
             }
