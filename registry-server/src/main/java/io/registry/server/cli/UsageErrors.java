@@ -101,9 +101,10 @@ final class UsageErrors {
         for (int at = 0; at + 1 < words.size() && !words.get(at).equals("--"); at++) {
             OptionSpec option = options.get(words.get(at));
             String next = words.get(at + 1);
+            String shortName = next.substring(0, Math.min(2, next.length()));
             if (option != null
                     && option.type() != boolean.class
-                    && (next.matches("--[a-z].*") || options.containsKey(next.split("=", 2)[0]))) {
+                    && (next.matches("--[a-z].*") || options.containsKey(shortName))) {
                 return option;
             }
         }

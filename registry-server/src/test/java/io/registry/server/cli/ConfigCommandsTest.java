@@ -101,6 +101,7 @@ class ConfigCommandsTest {
     @Test
     void eachValueIsJudgedByItselfAndNotByTheRestOfTheLine() {
         assertThat(shell.run("config put G/a --text=-1 -m -h").is(2).err()).contains("--message: no value");
+        assertThat(shell.run("config put G/a --text=a -m -ndev").is(2).err()).contains("--message: no value");
 
         shell.ok("config put G/a --text=--wait --wait");
 
