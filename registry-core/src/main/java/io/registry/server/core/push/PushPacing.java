@@ -26,6 +26,9 @@ final class PushPacing {
     /** The longest step of a rolling deployment: the time in which an application starts. */
     static final long STEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Just below the 500 ms for which Nacos holds every push. A shorter wait merges less. */
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(450);
+
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long lingerNanos;
@@ -35,7 +38,7 @@ final class PushPacing {
     private long busyUntilNanos;
 
     PushPacing(Duration maxDelay, long nowNanos) {
-        this.lingerNanos = Math.min(SECOND_NANOS, maxDelay.toNanos());
+        this.lingerNanos = Math.min(LINGER_NANOS, maxDelay.toNanos());
         this.secondBeganNanos = nowNanos;
         this.busyUntilNanos = nowNanos;
     }

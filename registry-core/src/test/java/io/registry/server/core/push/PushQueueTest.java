@@ -105,7 +105,7 @@ class PushQueueTest {
     }
 
     @Test
-    void aScaleOutIsPushedOnceASecondAndARemovalAtOnce() {
+    void aScaleOutIsPushedAboutTwiceASecondAndARemovalAtOnce() {
         Follower follower = followOrders();
         int before = follower.pushes;
 
@@ -113,10 +113,10 @@ class PushQueueTest {
             if (tick % 10 == 0) {
                 register("new" + tick, instance("127.0.0.3", 1 + tick));
             }
-            assertThat(follower.lag()).isLessThanOrEqualTo(1_000);
+            assertThat(follower.lag()).isLessThanOrEqualTo(450);
         });
 
-        assertThat(follower.pushes - before).isEqualTo(PushPacing.BURST + 9);
+        assertThat(follower.pushes - before).isEqualTo(PushPacing.BURST + 20);
         assertThat(follower.isCurrent()).isFalse();
         connections.gone(publisher("a"), false);
         assertThat(follower.isCurrent()).isTrue();
@@ -134,14 +134,14 @@ class PushQueueTest {
 
         change(STOCK);
         register("d", instance("127.0.0.1", 4));
-        core.time.advance(Duration.ofMillis(500));
+        core.time.advance(Duration.ofMillis(400));
         connections.gone(publisher("a"), false);
 
         assertThat(follower.isCurrent()).isTrue();
         assertThat(follower.pushes - before).isOne();
 
         register("e", instance("127.0.0.1", 5));
-        core.time.advance(Duration.ofSeconds(1));
+        core.time.advance(Duration.ofMillis(450));
         assertThat(follower.isCurrent())
                 .as("an addition that no removal follows")
                 .isTrue();

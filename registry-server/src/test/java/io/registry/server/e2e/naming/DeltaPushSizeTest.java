@@ -74,7 +74,7 @@ class DeltaPushSizeTest {
             long theirsBefore = theirs.answeredBytes();
 
             for (int i = 0; i < CHANGES; i++) {
-                // A run of additions alone would be pushed once a second.
+                // A run of additions alone would be merged.
                 publisher.deregisterInstance(service, NamingClient.GROUP, Instance.of("10.9.9." + i, 80));
                 change(publisher, service, "10.9.9." + (i + 1), subscriber, whole);
             }
