@@ -99,7 +99,8 @@ class KubernetesIT {
                             .at("/status/readyReplicas")
                             .asInt(0))
                     .isZero();
-            assertThat(namespace.run(guide.line("kubectl exec -i"))).endsWith("restored: -");
+            assertThat(namespace.run(guide.line("kubectl exec -i registry-0 -- bin/registry restore")))
+                    .endsWith("restored: -");
             namespace.run(guide.line("kubectl rollout status"));
 
             assertThat(namespace.run(entry + " --get")).isEqualTo("saved");
