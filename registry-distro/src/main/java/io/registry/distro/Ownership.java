@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a record has a live owner, and how long an orphan is retained.
  *
+ * <p>A silent member may be frozen, so heartbeat instances then get {@linkplain DistroProtocol#heartbeatGraceMillis one
+ * owner lease}; for an orphan, it counts from its owner's last message. This applies from 2.5 s of silence until 10 s
+ * after the member resumes, on that member too. It ends when the member restarts or has been silent for five minutes,
+ * and does not apply after a graceful shutdown.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Ownership<K, D> {

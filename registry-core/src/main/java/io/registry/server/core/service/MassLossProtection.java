@@ -45,8 +45,6 @@ import org.pcollections.TreePMap;
  * <p><b>Cost</b>: one lookup per registration, and none while nothing is lost. A service's instances are counted at its
  * first loss and tracked until the window ends.
  *
- * <p>It changes the lists that clients see, and not the replicated records, so digests are unaffected.
- *
  * <p><b>Bounds</b>: see {@link ServiceLosses} and {@link MassLossConfig#rememberedMax}. Instances above them are
  * removed at once.
  *
