@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A list from the disk cache is used only if no server responds.
  *
+ * <p>In an outage, only asynchronous lookups fail at once. A blocking caller that retries in a loop would spin.
+ *
  * <p><b>Threading</b>: any thread.
  */
 final class Lookups {

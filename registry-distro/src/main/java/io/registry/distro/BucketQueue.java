@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Otherwise they are sent as references, and the peer requests those that it lacks.
  * </ul>
  *
+ * <p>The peer compares the checksum of records that were left out again on arrival, and repeats its request if it has
+ * changed. So it never deletes a record that was merely left out.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class BucketQueue<K, D> {

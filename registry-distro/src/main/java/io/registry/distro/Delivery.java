@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A distant peer, or one with a backlog of other work, is late however small a message is. So while acknowledgements are
  * slow, a probe also goes just ahead of each message, and only the time between the two counts against the message's size.
  *
+ * <p>A message has from 32 KiB to 1 MiB. Only the instances of one client in one service are never split, nor is an
+ * orphan in a bucket.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Delivery<K, D> {

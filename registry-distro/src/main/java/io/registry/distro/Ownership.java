@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
  * after the member resumes, on that member too. It ends when the member restarts or has been silent for five minutes,
  * and does not apply after a graceful shutdown.
  *
+ * <p>From a member other than its owner, a connection's record is accepted only as an orphan during a load. The owner
+ * never takes it back.
+ *
+ * <p>An orphaned heartbeat instance turns unhealthy once it has outlasted both 30 s and its heartbeat timeout. One that
+ * is exempt from timeouts stays until it is deregistered.
+ *
+ * <p>A node without a majority expires nothing. It resumes 10 s after it has gained one, also at its start.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Ownership<K, D> {

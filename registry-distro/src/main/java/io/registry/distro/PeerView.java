@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Anti-entropy state for one peer's records: the buckets that are loaded, differing or requested.
  *
+ * <p>A load waits until the records that it lacks have fully arrived. If a pause finds a request unanswered, the reply
+ * may be older than the pause. The node then loads once more before it serves.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class PeerView<K, D> {

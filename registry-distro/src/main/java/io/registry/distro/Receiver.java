@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * whose heartbeats it receives, answers a stale heartbeat record with the newer one, and clears an orphan mark when the
  * owner confirms the record.
  *
+ * <p>If a node gets such an answer and considers the owner of that record down, the grace period starts only then,
+ * because members reconnect at different times after a partition.
+ *
+ * <p>It refutes a timeout whether that has marked the instance unhealthy or removed it, and likewise a tombstone that
+ * an omission has caused.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class Receiver<K, D> {

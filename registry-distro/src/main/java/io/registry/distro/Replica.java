@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Does not check who may write.
  *
  * <p>Maintains checksums per owner. They exclude orphans, except those that this node owns and therefore still lists.
+ * Other orphans would look like divergence.
  *
  * <p><b>Threading:</b> runs on the loop.
  */

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>The times are those of the hybrid clock, which all members shared while they ran. A wrong wall clock can therefore
  * make two snapshots seem equally old, in which case both count, but does not reverse their order.
  *
+ * <p>A node cannot tell whether the others are down or only out of its reach. So a majority must run for a whole lease
+ * until its snapshots replace those of a node that was cut off.
+ *
  * <p><b>Threading:</b> runs on the loop.
  */
 final class SavedRecords<K, D> {

@@ -17,6 +17,9 @@ import java.util.TreeMap;
  * the version of the side that received fewer heartbeats, or none for a long time. So a timeout applies only if this
  * node has known its writer as the owner for long enough that a heartbeat could reach it.
  *
+ * <p>That time is the <i>handover</i>. An owner that is no longer responsible for an address waits that much longer
+ * before it marks the instance unhealthy.
+ *
  * <p><b>Bounds:</b> one entry per live record, after each {@link #prune}.
  *
  * <p><b>Threading:</b> runs on the loop.

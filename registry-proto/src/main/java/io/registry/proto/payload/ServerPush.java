@@ -91,6 +91,7 @@ public sealed interface ServerPush {
 
     /**
      * A delta against the previous push for the same stream, service and filter. Apply it with {@link HostList#edited}.
+     * A client without that base answers with a code other than 200, and receives the full list.
      *
      * @param base the list that it applies to
      * @param revision the resulting revision

@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * Turns what the {@link LoginSource}s confirm into callers. A login stores the user with the roles of their groups. A
  * bearer token stores nothing and carries its own roles, so it needs no leader, and an old one cannot bring a role back.
  *
+ * <p>The time of an administrator's login is stored at most once in a tenth of the session life, so the role of their
+ * API tokens can end that much early.
+ *
  * <p><b>Threading</b>: thread-safe. Sources are added before the ports open.
  */
 public final class ExternalLogins implements SourceRules {

@@ -33,6 +33,8 @@ import org.springframework.core.Ordered;
  * <p>Any thread may log, also the loop and those of Raft. A line can appear a moment after the response, so a test must
  * await it.
  *
+ * <p>The dropped lines include those that a closed or failing standard stream did not take.
+ *
  * <p><b>Threading</b>: thread-safe.
  */
 final class ProcessOutput implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Knows to which Dubbo application a service belongs. Only instances say so, and a service that is down may have none,
  * so the last one that left is remembered.
  *
+ * <p>A leader that has started after the last instance left does not know the application, and announces each interface
+ * by itself.
+ *
  * <p><b>Threading</b>: {@link #onEvent} on the loop, {@link #of} on any thread.
  */
 final class Applications {

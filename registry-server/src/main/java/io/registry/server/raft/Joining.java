@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
  * Periodically checks that this node is a member. As needed, it fetches the member list, asks to join
  * or announces changed addresses.
  *
+ * <p>A member learns of its removal only by asking the others, because Ratis sends a removed member nothing.
+ *
  * <p><b>Threading</b>: one thread at a time; blocks.
  */
 final class Joining {

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * contains it, and in a cluster that is in use only after a confirmation. An interrupted restore can be repeated with the
  * same file. The administrator's password is restored last, so that a repetition needs the same one as the first attempt.
  *
+ * <p>Repeating an unfinished restore needs no confirmation for an hour, or for as long as the cluster awaits it. Nor
+ * does repeating the latest one, if nothing has changed since it finished.
+ *
  * <p><b>Threading</b>: {@link #begin} and the blocking {@link #run} on one thread at a time; {@link #progress} from any
  * thread.
  */

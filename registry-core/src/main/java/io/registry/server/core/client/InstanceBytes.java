@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An instance and its JSON, encoded once at registration and reused in every response and push. Equality compares the
  * JSON, which covers all fields.
+ *
+ * <p>A copy keeps the JSON bytes of its owner, so checksums match across versions.
  */
 public final class InstanceBytes implements Publication, Comparable<InstanceBytes> {
 

@@ -16,6 +16,9 @@
  *   <li>Give {@link PersistentState} a component for it, and append the kind to {@code kinds()}.
  *   <li>Add samples to {@code PersistentFormatTest}, which fails without them.
  * </ol>
+ *
+ * <p>Each new command needs a {@code FeatureLevel} that no release has had. Calls that the previous release accepted
+ * must keep working until the upgrade is finalized; see {@link PersistentLog#proposeOr}.
  */
 @NullMarked
 package io.registry.server.core.persistent;

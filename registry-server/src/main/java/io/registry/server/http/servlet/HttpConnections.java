@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Connections of members do not count. Neither they, nor held requests, nor requests on a thread are evicted.
  *
+ * <p>Keep-alive is turned off while 7/8 of the connections or of their buffers are in use. Probes, metrics, the problem
+ * list and members have 16 threads of their own; see {@link HttpCapacity}.
+ *
  * <p><b>Threading</b>: thread-safe. The lock guards all mutable fields, also those of the connections, and is not held
  * while a socket is closed.
  */
