@@ -84,11 +84,13 @@ public final class Rereads {
             }
             entry.reads = entry.countedSince == lastNotified ? entry.reads + 1 : 1;
             entry.countedSince = lastNotified;
+            // Slow polls of several entries in turn must not keep the connection active.
+            boolean soon = now - Math.max(entry.lastRead, lastNotified) < CALM_MILLIS;
             entry.lastRead = now;
             if (isCalm(now)) {
                 entry.unexplainedSince = entry.unexplainedSince == NEVER ? now : entry.unexplainedSince;
                 entry.polled = now - entry.unexplainedSince >= POLLING_MILLIS;
-            } else if (!entry.polled) {
+            } else if (soon && !entry.polled) {
                 entry.unexplainedSince = NEVER;
                 lastActive = now;
                 // Each changed entry causes one refresh, and is also fetched by the client.

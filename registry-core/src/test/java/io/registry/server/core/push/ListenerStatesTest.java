@@ -252,6 +252,19 @@ class ListenerStatesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 6, 7, 10, 14})
+    void anApplicationThatPollsItsEntriesInTurnIsNeverRetrying(int seconds) {
+        for (int read = 0; read < 60; read++) {
+            if (read % 20 == 10) {
+                change(A);
+            }
+            pass(seconds);
+            read(ALL.get(read % ALL.size()));
+            assertRetrying();
+        }
+    }
+
     @Test
     void theReadsOfAStartNeitherBlameNorExempt() {
         refreshEvery(0, 10);
