@@ -6,6 +6,7 @@ import io.registry.distro.model.Cause;
 import io.registry.distro.model.ClientId;
 import io.registry.distro.port.DistroClock;
 import io.registry.distro.port.DistroTimer;
+import io.registry.distro.port.Standstill;
 import io.registry.distro.task.DelayTaskEngine;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceMemory;
@@ -118,7 +119,7 @@ public final class MassLossProtection {
             ClientId client,
             @Nullable Publication now,
             Cause cause) {
-        forgetLossesBeforePause();
+        countPause();
         Published old = before.get(client);
         Cause loss = old == null ? null : lossCause(old.publication(), now, cause);
         boolean newLoss = old != null && loss != null && ServiceLosses.isLive(client, old.publication());
@@ -154,16 +155,16 @@ public final class MassLossProtection {
         return new Verdict(losses.held(), visible || wasHeld != isHeld, released || (missing && wasHeld && !isHeld));
     }
 
-    /** The clock leaves pauses out, so a window across them would add up the losses of a much longer time. */
-    private void forgetLossesBeforePause() {
-        int now = clock.standstill().number();
-        if (now != pauses) {
-            pauses = now;
-            Map.copyOf(watched).forEach((service, losses) -> {
-                if (losses.active == null) {
-                    drop(service, losses);
-                }
-            });
+    /**
+     * The clock leaves pauses out, so a window across them would add up the losses of a much longer time. It tells only
+     * the length of the latest pause.
+     */
+    private void countPause() {
+        Standstill last = clock.standstill();
+        int unseen = last.number() - pauses;
+        if (unseen != 0) {
+            pauses = last.number();
+            watched.values().forEach(losses -> losses.paused(unseen == 1 ? last.millis() : windowMillis(losses) + 1));
         }
     }
 

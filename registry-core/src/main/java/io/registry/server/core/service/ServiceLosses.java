@@ -38,7 +38,7 @@ import org.pcollections.TreePMap;
  */
 final class ServiceLosses {
 
-    /** The publication of a lost client. */
+    /** The publication of a lost client. Its time includes {@link #pausedMillis}. */
     private record Loss(Published published, String address, Cause cause, long atMillis) {}
 
     private final Map<InstanceKey, Integer> living = new HashMap<>();
@@ -53,6 +53,7 @@ final class ServiceLosses {
     private long mostSinceMillis;
     private long latestMillis;
     private long intervalMillis;
+    private long pausedMillis;
 
     /** Null unless protection is active. */
     @Nullable
@@ -176,7 +177,7 @@ final class ServiceLosses {
         Published left = without(before, key -> !gone.contains(key));
         boolean whole = left.publication().size() == before.publication().size();
         Published kept = whole ? before : left;
-        Loss loss = new Loss(kept, address(client, before.publication()), cause, nowMillis);
+        Loss loss = new Loss(kept, address(client, before.publication()), cause, nowMillis + pausedMillis);
         gone.forEach(key -> lostBy.put(key, client));
         remember(client, loss);
         addresses.merge(loss.address(), 1, Integer::sum);
@@ -198,12 +199,17 @@ final class ServiceLosses {
         }
     }
 
+    /** Makes the losses so far older by a time that the clock has left out. */
+    void paused(long millis) {
+        pausedMillis += millis;
+    }
+
     void forgetBefore(long millis) {
         Iterator<Map.Entry<ClientId, Loss>> eldest = losses.entrySet().iterator();
         List<ClientId> old = new ArrayList<>();
         while (eldest.hasNext()) {
             Map.Entry<ClientId, Loss> each = eldest.next();
-            if (each.getValue().atMillis() >= millis) {
+            if (each.getValue().atMillis() >= millis + pausedMillis) {
                 break;
             }
             old.add(each.getKey());

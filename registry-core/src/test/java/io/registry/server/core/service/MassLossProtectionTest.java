@@ -78,10 +78,20 @@ class MassLossProtectionTest extends Publishers {
     }
 
     @Test
+    void lossesAroundAShortPauseCountTogether() {
+        register(20);
+        lose(0, 8);
+        core.time.pause(Duration.ofSeconds(3));
+        clients.subList(8, 12).forEach(each -> core.distro.expire(each.client));
+
+        assertThat(core.shown(orders)).containsExactlyElementsOf(addresses(0, 20));
+    }
+
+    @Test
     void aPauseEndsNoProtectionAndAMassLossAfterItIsHeld() {
         register(20);
         lose(0, 2);
-        core.time.pause(Duration.ofSeconds(6));
+        core.time.pause(WINDOW.plus(SECOND));
         clients.subList(2, 14).forEach(each -> core.distro.expire(each.client));
         core.time.pause(Duration.ofSeconds(6));
         core.distro.expire(clients.get(14).client);
