@@ -5,6 +5,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.command.ImportOperator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,12 @@ interface Local {
 
     /** Returns the copies that the other side should have. */
     List<Instance> exports(ServiceKey service);
+
+    /**
+     * Returns an export with the metadata of only one framework, if it has that of several. Their sum can exceed the other
+     * side's limit. Dubbo comes first, since its consumers cannot call a provider without its metadata.
+     */
+    Optional<Instance> substitute(ServiceKey service, Instance copy);
 
     /** Replaces this member's imports in a service. The answer never comes during the call. */
     void publish(

@@ -12,10 +12,15 @@ import io.registry.server.core.client.MirrorIds;
 import io.registry.server.core.command.ImportOperator;
 import io.registry.server.core.command.Readiness;
 import io.registry.server.core.query.Discovery;
+import io.registry.server.core.service.Framework;
 import io.registry.server.core.service.ServiceView;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -88,6 +93,23 @@ final class LocalMember implements Local {
                 .map(Instance::key)
                 .collect(Collectors.toSet());
         return copies.stream().filter(copy -> certain.contains(copy.key())).toList();
+    }
+
+    @Override
+    public Optional<Instance> substitute(ServiceKey service, Instance copy) {
+        ServiceView view = discovery.service(service);
+        if (view == null) {
+            return Optional.empty();
+        }
+        return view.publishedBy(any -> true).stream()
+                .filter(each -> each.key().equals(copy.key()) && !MirrorIds.isCopy(each))
+                .map(view::withOverrides)
+                .filter(each -> each.metadata().size() < copy.metadata().size()
+                        && copy.metadata()
+                                .entrySet()
+                                .containsAll(each.metadata().entrySet()))
+                .max(Comparator.comparing((Instance each) -> Collections.max(Framework.in(each))))
+                .map(each -> copy.with(copy.weight(), true, new TreeMap<>(each.metadata())));
     }
 
     /** Returns what some members have imported from a source, as far as this one knows. */

@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A batch replaces the one before it, and is rejected as a whole. After a rejection, the next batch has all accepted
  * copies but only half of the untried ones, until a single one is to blame. So the search takes no other copy away.
+ * While a copy is rejected, its {@linkplain Local#substitute substitute} takes its place.
  *
  * <p>Times are monotonic. <b>Threading</b>: one thread.
  */
@@ -51,7 +54,8 @@ final class ServiceExport {
      */
     record Write(List<Instance> batch, Instance named) {}
 
-    private record Rejection(Instance copy, Refusal refusal, long untilMillis) {}
+    /** {@code substitute} is null if there is none, or if it was rejected too. */
+    private record Rejection(Instance copy, @Nullable Instance substitute, Refusal refusal, long untilMillis) {}
 
     private record Failure(Refusal refusal, long sinceMillis, long atMillis, int count) {
 
@@ -70,6 +74,7 @@ final class ServiceExport {
     }
 
     private final ServiceKey service;
+    private final Function<Instance, Optional<Instance>> substitutes;
     private final Map<InstanceKey, Rejection> rejected = new HashMap<>();
     private Map<InstanceKey, Instance> wanted = Map.of();
     private Map<InstanceKey, Instance> accepted = Map.of();
@@ -92,8 +97,9 @@ final class ServiceExport {
     private int inARow;
     private long dueMillis = Long.MAX_VALUE;
 
-    ServiceExport(ServiceKey service) {
+    ServiceExport(ServiceKey service, Function<Instance, Optional<Instance>> substitutes) {
         this.service = service;
+        this.substitutes = substitutes;
     }
 
     void want(List<Instance> copies) {
@@ -140,8 +146,9 @@ final class ServiceExport {
     private Attempt plan(long nowMillis) {
         Map<InstanceKey, Instance> batch = new TreeMap<>();
         List<Instance> untried = new ArrayList<>();
-        wanted.forEach((key, copy) -> {
-            if (!rejected.containsKey(key)) {
+        wanted.keySet().forEach(key -> {
+            Instance copy = offered(key);
+            if (copy != null) {
                 Instance before = accepted.get(key);
                 if (before != null) {
                     batch.put(key, before);
@@ -174,6 +181,11 @@ final class ServiceExport {
             }
         }
         return new Attempt(batch, tried, untried);
+    }
+
+    private @Nullable Instance offered(InstanceKey key) {
+        Rejection rejection = rejected.get(key);
+        return rejection == null ? wanted.get(key) : rejection.substitute();
     }
 
     /** Returns the most that this service takes of its connection, before or after the next write. */
@@ -214,8 +226,7 @@ final class ServiceExport {
     }
 
     private boolean hasStaleCopy() {
-        return accepted.values().stream()
-                .anyMatch(copy -> rejected.containsKey(copy.key()) || !copy.equals(wanted.get(copy.key())));
+        return accepted.values().stream().anyMatch(copy -> !copy.equals(offered(copy.key())));
     }
 
     /** Reports that the write was applied. */
@@ -254,7 +265,13 @@ final class ServiceExport {
 
     private void reject(Instance copy, Reason reason, String message, long nowMillis) {
         Refusal refusal = new Refusal(service, copy.key(), true, reason, message);
-        rejected.put(copy.key(), new Rejection(copy, refusal, nowMillis + REJECTED_FOR.toMillis()));
+        long untilMillis = nowMillis + REJECTED_FOR.toMillis();
+        Rejection first = rejected.get(copy.key());
+        rejected.put(
+                copy.key(),
+                first == null || copy.equals(first.copy())
+                        ? new Rejection(copy, substitutes.apply(copy).orElse(null), refusal, untilMillis)
+                        : new Rejection(first.copy(), null, refusal, untilMillis));
     }
 
     /** Reports any other answer. After {@link Reason#FAILED} the write may have been applied. */

@@ -70,7 +70,11 @@ final class ServiceMirror implements RemoteList.Listener {
         this.shared = shared;
         this.imports = new ServiceImport(shared.config().hold(), shared.config().settle());
         this.list = new RemoteList(key, shared.remote(), shared.totals(), shared.nowMillis(), this);
-        this.exports = new ServiceExport(key);
+        this.exports = newExport();
+    }
+
+    private ServiceExport newExport() {
+        return new ServiceExport(key, copy -> shared.local().substitute(key, copy));
     }
 
     /** Takes note of whether the other side's list of services has this one. */
@@ -105,7 +109,7 @@ final class ServiceMirror implements RemoteList.Listener {
 
     /** Starts the export anew, for another connection. */
     void exportAgain() {
-        exports = new ServiceExport(key);
+        exports = newExport();
         changedHere();
     }
 
@@ -207,7 +211,7 @@ final class ServiceMirror implements RemoteList.Listener {
         if (!exports.isEmpty()) {
             shared.connections().enqueue(this);
         } else if (shared.connections().release(this)) {
-            exports = new ServiceExport(key);
+            exports = newExport();
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -382,6 +383,11 @@ class NamespaceMirrorTest {
         @Override
         public List<Instance> exports(ServiceKey service) {
             return Copies.of(service, byService.getOrDefault(service, registered));
+        }
+
+        @Override
+        public Optional<Instance> substitute(ServiceKey service, Instance copy) {
+            return Optional.empty();
         }
 
         @Override

@@ -10,9 +10,11 @@ import io.registry.server.mirror.sync.MirrorStatus.Reason;
 import io.registry.server.mirror.sync.MirrorStatus.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +29,8 @@ class ServiceExportTest {
 
     private static final ServiceKey ORDERS = new ServiceKey("public", "G", "orders");
 
-    private final ServiceExport export = new ServiceExport(ORDERS);
+    private final Map<Instance, Instance> substitutes = new HashMap<>();
+    private final ServiceExport export = new ServiceExport(ORDERS, copy -> Optional.ofNullable(substitutes.get(copy)));
     private Predicate<List<Instance>> acceptable = batch -> true;
     private List<Instance> there = List.of();
     private long nowMillis;
@@ -58,6 +61,22 @@ class ServiceExportTest {
         assertThat(export.isDue(nowMillis)).isTrue();
         assertThat(send(instances(1_000))).isEqualTo(1);
         assertThat(there).hasSize(1_000);
+    }
+
+    @Test
+    void rejectedCopiesAreReplacedByTheirSubstitutesUnlessThoseAreRejectedToo() {
+        acceptable = batch -> batch.stream().allMatch(each -> each.metadata().isEmpty() && each.port() != 99);
+        instances(100).forEach(each -> substitutes.put(each.with(1, true, Map.of("text", "long")), each));
+        List<Instance> wanted = List.copyOf(substitutes.keySet());
+
+        for (int round = 0; round < 2; round++) {
+            send(wanted);
+
+            assertThat(there).isEqualTo(instances(99));
+            assertThat(refusals()).hasSize(100);
+            assertThat(send(wanted)).isZero();
+            nowMillis += ServiceExport.REJECTED_FOR.toMillis();
+        }
     }
 
     @Test
@@ -153,7 +172,7 @@ class ServiceExportTest {
 
     private static void run(int seed) {
         Random random = new Random(seed);
-        ServiceExport export = new ServiceExport(ORDERS);
+        ServiceExport export = new ServiceExport(ORDERS, copy -> Optional.empty());
         Predicate<Instance> good = each -> each.weight() < 9;
         Map<Integer, Instance> wanted = new TreeMap<>();
         List<Instance> there = List.of();

@@ -121,6 +121,28 @@ class TwoServersTest {
         }
     }
 
+    @Test
+    void dubbosMetadataIsExportedIfThatOfBothFrameworksIsTooLong() {
+        Instance spring = Instance.builder("10.0.1.1", 80)
+                .metadata("routes", "x".repeat(600))
+                .build();
+        Map<String, String> dubbo = Map.of(REVISION, "r".repeat(600));
+        try (NamingService ofSpring = client(here, "public");
+                Application ofDubbo = Application.at(here.port())) {
+            ofSpring.registerInstance(service, GROUP, spring);
+            ObjectNode sent = Application.instance(spring.ip());
+            dubbo.forEach(sent.putObject("metadata")::put);
+            await(there, "public", service, "copy of 10.0.1.1");
+            ofDubbo.register(service, List.of(sent));
+
+            Await.until(
+                    "a copy with Dubbo's metadata",
+                    Duration.ofSeconds(60),
+                    () -> instances(there, "public", service).stream()
+                            .anyMatch(each -> each.metadata().equals(dubbo)));
+        }
+    }
+
     private void awaitKeysOnBothSides(String... keys) {
         for (TestServer server : List.of(here, there)) {
             Await.until(
