@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.registry.api.NamingService;
 import io.registry.api.listen.FuzzyWatcher;
@@ -17,8 +18,10 @@ import io.registry.proto.payload.PayloadError;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.Charset;
@@ -30,6 +33,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,9 +100,7 @@ class HttpServersTest {
         }
 
         assertThat(calls)
-                .containsExactly(
-                        "GET /nacos/v3/auth/user/login ",
-                        "POST /nacos/v3/auth/user/login?username=me password=s3cr%26t");
+                .containsExactly("POST /nacos/ ", "POST /nacos/v3/auth/user/login?username=me password=s3cr%26t");
         assertThat(grpc.requests("InstanceRequest")).isNotEmpty().allMatch(HttpServersTest::hasTokenOne);
     }
 
@@ -121,8 +124,60 @@ class HttpServersTest {
     }
 
     @Test
-    void aLoginPassesAProxyThatDropsTheAdminPaths() {
-        http.createContext("/nacos/v3/admin", HttpExchange::close);
+    void aLoginPassesAProxyThatDropsEveryOtherCall() {
+        answerAllButLogins(HttpExchange::close);
+
+        assertLogsIn();
+    }
+
+    @Test
+    void aLoginPassesAProxyThatLimitsTheRateOfLogins() {
+        Semaphore allowed = new Semaphore(1);
+        http.createContext("/nacos/v3/auth", exchange -> {
+            if (allowed.tryAcquire()) {
+                answer(exchange);
+            } else {
+                exchange.sendResponseHeaders(503, -1);
+                exchange.close();
+            }
+        });
+
+        assertLogsIn();
+    }
+
+    @Test
+    void aLoginAsksTheAuthenticatorOfTheJvmForNothing() {
+        answerAllButLogins(exchange -> {
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"console\"");
+            exchange.sendResponseHeaders(401, -1);
+            exchange.close();
+        });
+        Authenticator before = Authenticator.getDefault();
+        Authenticator.setDefault(new Authenticator() {
+            @Override
+            protected @Nullable PasswordAuthentication getPasswordAuthentication() {
+                calls.add("asked for " + getRequestingPrompt());
+                return null;
+            }
+        });
+        try {
+            assertLogsIn();
+        } finally {
+            Authenticator.setDefault(before);
+        }
+
+        assertThat(calls).containsExactly("POST /nacos/v3/auth/user/login?username=me password=s3cr%26t");
+    }
+
+    private void answerAllButLogins(HttpHandler proxy) {
+        http.createContext("/nacos", exchange -> {
+            boolean login = exchange.getRequestMethod().equals("POST")
+                    && exchange.getRequestURI().getPath().endsWith("/login");
+            (login ? (HttpHandler) this::answer : proxy).handle(exchange);
+        });
+    }
+
+    private void assertLogsIn() {
         answers.put("/nacos/v3/auth/user/login", "{\"accessToken\":\"T1\",\"tokenTtl\":18000}");
         try (NamingService naming = client().build()) {
             naming.registerInstance("s", "10.0.0.1", 80);
@@ -133,20 +188,18 @@ class HttpServersTest {
 
     @Test
     void theErrorNamesTheAnonymousCallThatAProxyDrops() {
-        http.createContext("/nacos/v3/auth", HttpExchange::close);
+        http.createContext("/nacos", HttpExchange::close);
         RegistryClient client = client();
         grpc.close();
 
         try (NamingService naming = client.build()) {
             assertThatThrownBy(() -> naming.registerInstance("s", "10.0.0.1", 80))
-                    .hasMessageContaining("no response to the anonymous call GET /nacos/v3/auth/user/login");
+                    .hasMessageContaining("no response to the anonymous call POST /nacos/v3/auth/user/login");
         }
     }
 
     private List<String> logins() {
-        return calls.stream()
-                .filter(call -> call.startsWith("POST") && call.contains("/login"))
-                .toList();
+        return calls.stream().filter(call -> call.contains("/login")).toList();
     }
 
     private static boolean hasTokenOne(Envelope request) {

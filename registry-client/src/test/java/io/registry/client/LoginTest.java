@@ -87,8 +87,7 @@ class LoginTest {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
-        boolean login = exchange.getRequestMethod().equals("POST")
-                && exchange.getRequestURI().getPath().endsWith("/login");
+        boolean login = exchange.getRequestURI().getPath().endsWith("/login");
         String given = token;
         logins.addAndGet(login ? 1 : 0);
         if (login && holdsLogins) {
@@ -105,7 +104,7 @@ class LoginTest {
                             : exchange.getRequestHeaders().getFirst("Authorization"));
         } else if (!up || login && !takesLogins) {
             status = 503;
-        } else if (!exchange.getRequestURI().getPath().endsWith("/login")) {
+        } else if (!login && !exchange.getRequestURI().getPath().endsWith("/")) {
             boolean taken =
                     ("Bearer " + token).equals(exchange.getRequestHeaders().getFirst("Authorization"))
                             && !exchange.getRequestURI().toString().contains("accessToken");

@@ -63,12 +63,15 @@ final class HostCalls {
 
     private static final String LOGIN_FORM = PASSWORD_FIELD + "=";
 
-    /** That of the first login, so a proxy that lets this client in passes it too. */
-    private static final String PROBE_PATH = "/v3/auth/user/login";
+    /** Not that of a login, whose rate a proxy may limit. */
+    private static final String PROBE_PATH = "/";
+
+    /** For a proxy that drops the first probe. It passes this one if it lets the client log in. */
+    private static final String LAST_PROBE_PATH = "/v3/auth/user/login";
 
     private final ClientLoop loop;
     private final Network network;
-    private final String probePath;
+    private final String contextPath;
     private final TlsProbe probe = new TlsProbe();
 
     /** The address to begin with, for each host that has several. */
@@ -77,7 +80,7 @@ final class HostCalls {
     HostCalls(ClientRuntime runtime, String contextPath) {
         this.loop = runtime.loop();
         this.network = runtime.network();
-        this.probePath = contextPath + PROBE_PATH;
+        this.contextPath = contextPath;
     }
 
     /**
@@ -161,14 +164,23 @@ final class HostCalls {
             return guarded(() -> network.call(call));
         }
         CompletableFuture<HttpAnswer> result = new CompletableFuture<>();
-        HttpCall anonymous = new HttpCall("GET", port.url() + probePath, null, call.max(), null, null, call.address());
+        probeAndCall(port, PROBE_PATH, call, result);
+        return result;
+    }
+
+    private void probeAndCall(TlsProbe.Port port, String path, HttpCall call, CompletableFuture<HttpAnswer> result) {
+        // It has a form, like a login. Without one, the JDK would answer a challenge with the application's passwords.
+        HttpCall anonymous =
+                new HttpCall("POST", port.url() + contextPath + path, "", call.max(), null, null, call.address());
         CompletableFuture<HttpAnswer> probed = guarded(() -> network.call(anonymous));
         Outcome.givesUp(result, probed);
         Outcome.of(probed, (answer, failure) -> {
-            if (failure instanceof IOException && !(failure instanceof ConnectException)) {
-                // A proxy may drop this call alone, and its operator must learn which one to let pass.
+            boolean dropped = failure instanceof IOException && !(failure instanceof ConnectException);
+            if (dropped && path.equals(PROBE_PATH) && !result.isDone()) {
+                probeAndCall(port, LAST_PROBE_PATH, call, result);
+            } else if (dropped) {
                 result.completeExceptionally(new IOException(
-                        "no response to the anonymous call GET " + probePath + ": " + failure, failure));
+                        "no response to the anonymous call POST " + contextPath + path + ": " + failure, failure));
             } else if (failure != null || !probe.answered(port, answer.status(), answer.body())) {
                 Outcome.complete(result, answer, failure);
             } else if (!result.isDone()) {
@@ -177,7 +189,6 @@ final class HostCalls {
                 Outcome.of(sent, (response, cause) -> Outcome.complete(result, response, cause));
             }
         });
-        return result;
     }
 
     private static boolean isLogin(HttpCall call) {

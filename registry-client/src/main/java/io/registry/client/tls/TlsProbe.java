@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps secrets from an HTTP port that requires TLS. Such a port rejects a plain request only after it has crossed the
- * network. So a secret goes to a plain port only if that port has answered the latest call, if need be an anonymous read,
+ * network. So a secret goes to a plain port only if that port has answered the latest call, if need be an anonymous one,
  * for which any status will do. gRPC needs no probe, because each connection begins with an anonymous check.
  *
  * <p><b>Threading</b>: thread-safe.

@@ -402,10 +402,10 @@ final class SimServer {
         Map<String, String> params = new LinkedHashMap<>(params(uri.getRawQuery()));
         params.putAll(params(call.form()));
         String path = uri.getPath();
+        if (path.endsWith("/")) {
+            return httpAnswer(405, "GET only");
+        }
         if (path.endsWith("/login")) {
-            if (call.method().equals("GET")) {
-                return httpAnswer(405, "POST only");
-            }
             String token = access.login();
             return token == null
                     ? httpAnswer(500, "later")

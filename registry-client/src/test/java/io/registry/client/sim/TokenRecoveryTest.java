@@ -87,7 +87,7 @@ class TokenRecoveryTest {
     private void onLogin(Function<HttpCall, @Nullable HttpAnswer> handler) {
         sim.proxy = call -> {
             String path = URI.create(call.url()).getPath();
-            if (!call.method().equals("POST") || !path.endsWith("/login")) {
+            if (!path.endsWith("/login")) {
                 return null;
             }
             logins.add(path);

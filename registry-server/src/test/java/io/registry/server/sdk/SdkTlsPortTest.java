@@ -61,7 +61,7 @@ class SdkTlsPortTest {
         grpc.close();
         assertThat(sent(http) + sent(grpc))
                 .doesNotContain("Authorization", "accessToken", "password", "hush")
-                .startsWith("GET ");
+                .startsWith("POST /nacos/ ");
     }
 
     @Test
