@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -111,10 +112,8 @@ public final class Endpoint {
                     Duration max = Objects.requireNonNullElse(call.timeout(), timeout);
                     if (tlsProbe.isDue(route.port())
                             && !(authorization.isEmpty() && call.method().equals("GET"))) {
-                        HttpRequest probe = route.request(PROBE)
-                                .timeout(max.compareTo(timeout) < 0 ? max : timeout)
-                                .build();
-                        checkTakesPlainHttp(route, read(route.http(), base.getAuthority(), probe, bounded));
+                        checkTakesPlainHttp(
+                                route, probe(route, base, call, max.compareTo(timeout) < 0 ? max : timeout, bounded));
                         bounded = new BoundedBody(bodyBytesMax, timeout);
                     }
                     sent = true;
@@ -160,6 +159,20 @@ public final class Endpoint {
             }
         }
         return orSilence(failed, silent, false);
+    }
+
+    /** A proxy may pass only the paths that a command needs. A read of those comes second, since it counts as denied. */
+    private Answer probe(Host.Route route, URI base, Call call, Duration max, BoundedBody bounded)
+            throws IOException, InterruptedException {
+        try {
+            HttpRequest state = route.request(PROBE).timeout(max).build();
+            return read(route.http(), base.getAuthority(), state, new BoundedBody(bodyBytesMax, timeout));
+        } catch (HttpTimeoutException e) {
+            throw e;
+        } catch (IOException dropped) {
+            HttpRequest own = route.request(Call.get(call.path())).timeout(max).build();
+            return read(route.http(), base.getAuthority(), own, bounded);
+        }
     }
 
     /** Judges only a route's first response, because a later refusal may quote a user's text. */

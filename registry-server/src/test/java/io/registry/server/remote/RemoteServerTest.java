@@ -68,6 +68,20 @@ class RemoteServerTest {
     }
 
     @Test
+    void aLoginPassesAProxyThatDropsOtherPathsThanThatOfTheCall() throws Exception {
+        stub.removeContext("/v3/admin/core/state");
+        stub.createContext("/v3/admin/core/state", HttpExchange::close);
+        stub.createContext(
+                "/call",
+                exchange ->
+                        send(exchange, exchange.getRequestHeaders().containsKey("Authorization") ? 200 : 403, "ok"));
+        URI base = URI.create("http://" + server.address() + "/");
+        RemoteServer fresh = RemoteServer.assumed(new Endpoint(HTTP, List.of(base), Duration.ofMinutes(1), BYTES_MAX));
+
+        assertThat(fresh.as(() -> "Bearer hush").text(CALL)).isEqualTo("ok");
+    }
+
+    @Test
     void aResponseIsBoundedInSize() {
         stub.createContext("/call", exchange -> send(exchange, 200, " ".repeat(BYTES_MAX + 1)));
 
