@@ -38,7 +38,8 @@ if "%FIRST:~0,2%"=="--" if not "%FIRST:.=%"=="%FIRST%" goto server
 rem A command stays in the caller's directory, and ends before the optimizing compiler pays off.
 set "OPTIONS=%OPTIONS% -XX:TieredStopAtLevel=1"
 rem Its standard output holds only its result.
-set "TO_STDERR=-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr"
+set "TO_STDERR=-Xlog:all=off:stdout -XX:+DisplayVMOutputToStderr"
+set "OPTIONS=%OPTIONS% -Xlog:all=warning:stderr"
 rem It must not start the server's agents.
 for %%v in (JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JAVA_OPTS) do if defined %%v call :ignore_server_options %%v
 goto run
@@ -84,7 +85,7 @@ rem A variable without such options is left alone.
 call set "GIVEN=%%%1:"=""%%"
 set "KEPT=%GIVEN%"
 for %%o in (-javaagent: -agentlib: -agentpath: -Xrunjdwp -Dcom.sun.management) do call :ignore %%o
-for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC) do call :ignore %%o
+for %%o in (-XX:StartFlightRecording -Xlog:gc -Xloggc: -verbose:gc -XX:+PrintGC --show-version) do call :ignore %%o
 if "%KEPT%"=="%GIVEN%" exit /b
 if "%1"=="JAVA_OPTS" goto replace_java_opts
 rem The JVM reads the other variables itself, and takes single quotes as well. An apostrophe would pair with those, so a

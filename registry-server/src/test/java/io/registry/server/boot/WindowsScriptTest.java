@@ -29,17 +29,20 @@ class WindowsScriptTest {
         List<String> ofCmd = options("registry.cmd", OF_CMD, "lss");
 
         assertThat(ofShell).contains("-XX:+ExitOnOutOfMemoryError", "from 25: -XX:+UseCompactObjectHeaders");
-        // The last one is for commands, to which the shell's script adds it elsewhere.
-        assertThat(ofCmd).endsWith("-XX:TieredStopAtLevel=1");
-        assertThat(ofCmd.subList(0, ofCmd.size() - 1)).isEqualTo(ofShell);
+        // The last ones are for commands, to which the shell's script adds them elsewhere.
+        assertThat(ofCmd).endsWith("-XX:TieredStopAtLevel=1", "-Xlog:all=warning:stderr");
+        assertThat(ofCmd.subList(0, ofCmd.size() - 2)).isEqualTo(ofShell);
     }
 
     @Test
     void bothScriptsSendWhatTheJvmOfACommandPrintsToStandardError() throws IOException {
-        String options = "-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr";
+        String before = "-Xlog:all=warning:stderr";
+        String after = "-Xlog:all=off:stdout -XX:+DisplayVMOutputToStderr";
 
-        assertThat(Files.readString(SCRIPTS.resolve("registry"))).contains(options, "$JAVA_OPTS $to_stderr");
-        assertThat(Files.readString(SCRIPTS.resolve("registry.cmd"))).contains(options, "%JAVA_OPTS% %TO_STDERR%");
+        assertThat(Files.readString(SCRIPTS.resolve("registry")))
+                .contains(before, after, "$JAVA_OPTS $to_stderr", "--show-version");
+        assertThat(Files.readString(SCRIPTS.resolve("registry.cmd")))
+                .contains(before, after, "%JAVA_OPTS% %TO_STDERR%", "--show-version");
     }
 
     @ParameterizedTest

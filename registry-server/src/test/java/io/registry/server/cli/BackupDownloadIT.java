@@ -28,6 +28,7 @@ class BackupDownloadIT {
     void theScriptWritesOnlyTheBackupToStandardOutput() throws IOException {
         Path file = directory.resolve("piped");
         Path report = directory.resolve("report");
+        Path log = directory.resolve("log");
         try (TestServer server = TestServer.start()) {
             ProcessBuilder script = new ProcessBuilder(
                             "sh", "target/bin/registry", "backup", "-", "--server=" + server.address())
@@ -38,7 +39,8 @@ class BackupDownloadIT {
             script.environment()
                     .put(
                             "JAVA_OPTS",
-                            "-XX:+PrintCommandLineFlags -Xlog:safepoint,gc* -XX:+UseSerialGC -XX:+UseStringDeduplication");
+                            "-XX:+PrintCommandLineFlags -Xlog:safepoint,gc* -XX:+UseSerialGC -XX:+UseStringDeduplication"
+                                    + " --show-version -Xlog:class+load:file=" + log);
 
             assertThat(script.start().onExit().join().exitValue())
                     .as(Files.readString(report))
@@ -46,6 +48,7 @@ class BackupDownloadIT {
 
             assertThat(report).content().contains("-XX:+PrintCommandLineFlags");
             assertThat(shell(server.address()).ok("verify-backup", file)).contains(", whole");
+            assertThat(log).content().contains("BackupCommands");
         }
     }
 
