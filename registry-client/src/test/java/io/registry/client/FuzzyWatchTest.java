@@ -65,6 +65,8 @@ class FuzzyWatchTest extends WithStubServer {
         Await.until("watched", () -> server.requests("NamingFuzzyWatchRequest").size() == 1);
 
         naming.cancelFuzzyWatch("*", watcher);
+        // Until the first watch is answered, its end is not sent, and a new watch would replace it.
+        Await.until("ended", () -> server.requests("NamingFuzzyWatchRequest").size() == 2);
         var again = naming.fuzzyWatch("*", watcher);
         naming.registerInstance("later", Instance.of("10.0.0.1", 80));
 
