@@ -74,9 +74,41 @@ public final class ServerOptions {
 
     /** A change in a namespace, or its review, must not fall back to the default server or namespace by accident. */
     public RemoteServer connectToChange(Terminal terminal, NamespaceOption namespace) throws UsageError, IOException {
-        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
         namespace.refuseEmpty(terminal);
+        return connectToChange(terminal);
+    }
+
+    public RemoteServer connectToChange(Terminal terminal) throws UsageError, IOException {
+        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
         return connect(terminal);
+    }
+
+    /** Returns a command that goes to the same server and namespace from any shell. It has no secret. */
+    public String command(Terminal terminal, NamespaceOption namespace, String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("-n", namespace.get(terminal)));
+        return command(terminal, all.toArray(String[]::new));
+    }
+
+    public String command(Terminal terminal, String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of(
+                "--server", terminal.setting(server, SERVER, "127.0.0.1:8848").replaceFirst("[?#].*", "")));
+        if (!authorities(terminal).isEmpty()) {
+            all.addAll(List.of("--ca-file", authorities(terminal)));
+        }
+        if (!user.isEmpty()) {
+            all.addAll(List.of("--user", user));
+        }
+        return "registry "
+                + String.join(" ", all.stream().map(ServerOptions::quoted).toList());
+    }
+
+    private static String quoted(String word) {
+        if (word.matches("[\\p{L}\\p{N}_./:=+-]+")) {
+            return word;
+        }
+        return Terminal.WINDOWS ? '"' + word + '"' : "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** For calls that need a login in every access mode, so that no denial is recorded first. */
