@@ -8,8 +8,8 @@ import {ABSENT, followListeners, outcomesOf, readEntry, republish} from './edito
 /** Begins the message of the second write, whose version holds only the text of the first one. */
 export const SECOND_WRITE = 'rollback, write 2 of 2';
 
-/** @param {Call} call @param {'always' | 'retrying'} [heal] @returns {Call} */
-export const healing = (call, heal = 'always') => ({...call, params: {...call.params, heal}});
+/** @param {Call} call @returns {Call} */
+export const healing = call => ({...call, params: {...call.params, heal: 'always'}});
 
 /** @param {Key} key */
 export function hasNacosListeners(key) {

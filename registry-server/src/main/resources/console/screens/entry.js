@@ -299,11 +299,10 @@ function remove(entry, heal = false) {
         recipients(entry, true),
       ];
     },
-    calls: ({message, heal: always}) =>
-      healing(
-        {method: 'DELETE', path: 'admin/cs/config', params: {...entryKey(entry), casMd5: entry.md5, message}},
-        always === 'true' ? 'always' : 'retrying',
-      ),
+    calls({message, heal: asked}) {
+      const params = {...entryKey(entry), casMd5: entry.md5, message, heal: asked === 'true' ? 'always' : undefined};
+      return {method: 'DELETE', path: 'admin/cs/config', params};
+    },
     report: healingReport,
     undo: () => healing(republish(entry, ABSENT)),
   });

@@ -155,7 +155,9 @@ final class Rollbacks {
         ConfigKey key = caughtUp(call);
         Origin origin = call.origin();
         Write write = (md5, message) -> configuration.remove(origin, key, md5, message);
-        return run(call, new Request(key, "", key.toString(), true, write), placeholder(key, configuration.get(key)));
+        // The placeholder takes the values from healthy applications too, so a guess must not decide on it.
+        Draft interim = call.params().get(HEAL) == Heal.ALWAYS ? placeholder(key, configuration.get(key)) : null;
+        return run(call, new Request(key, "", key.toString(), true, write), interim);
     }
 
     Response stop(HttpCall call, String name) {

@@ -8,7 +8,6 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.remote.ConfigClient;
@@ -208,7 +207,7 @@ public abstract class EntryCommand extends ConfigCommand {
                 return report(terminal, key, true, "deleted");
             }
             GrayWarnings warnings = GrayWarnings.of(terminal, store, key);
-            boolean written = store.delete(key, before, heals ? Heal.ALWAYS : Heal.RETRYING);
+            boolean written = store.delete(key, before, heals);
             warnings.stopped(key);
             return report(terminal, key, written, "deleted");
         }

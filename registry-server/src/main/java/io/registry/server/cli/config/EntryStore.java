@@ -105,8 +105,9 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         return write(draft.key(), "", before, call, Heal.RETRYING, draft::matches);
     }
 
-    boolean delete(ConfigKey key, Entry before, Heal heal) throws IOException, InterruptedException {
-        return write(key, "", before, client.removal(client.place(key), before.md5()), heal, Objects::isNull);
+    boolean delete(ConfigKey key, Entry before, boolean heals) throws IOException, InterruptedException {
+        Call call = client.removal(client.place(key), before.md5());
+        return write(key, "", before, call, heals ? Heal.ALWAYS : null, Objects::isNull);
     }
 
     /** Takes the text of an absent entry from the listeners that still have one. No MD5 fits the condition. */

@@ -6,7 +6,6 @@ import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
-import io.registry.server.core.config.Heal;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.RemoteException;
 import java.io.IOException;
@@ -242,7 +241,7 @@ public abstract class FolderCommand extends ConfigCommand {
                 }
                 try {
                     boolean written = step.after() == null
-                            ? store.delete(step.key(), Objects.requireNonNull(step.before()), Heal.RETRYING)
+                            ? store.delete(step.key(), Objects.requireNonNull(step.before()), false)
                             : store.put(step.after(), step.before());
                     String what = !written
                             ? "unchanged"
