@@ -1,21 +1,21 @@
 // Keeps passwords and the like off the screen until the user asks. Masks are only drawn: no text that is saved or
 // compared holds one. Texts may be malformed or of any format, so this goes by the names of keys, and errs towards hiding.
+// The class Secrets does the same for the command line, and both are tested with the samples in masked.txt.
 import {redraw} from '../route.js';
 import {t} from '../text.js';
 import {button} from '../ui.js';
 import {linesOf} from './line-ends.js';
+import {HARMLESS, NAME} from './secret-names.js';
 
 /** Its length says nothing about the value. */
 export const MASK = '••••••••';
 
-const NAMES =
-  'pass(?:word|wd|phrase|\\b)|pwd|secret|token|credential|(?:api|access|private|encrypt(?:ion)?|sign(?:ing)?|mch|aes)[-_.]?key|密码|密钥';
 const CLUE = new RegExp(
   [
     /(?<url>:\/\/[^\s:/@]{0,200})(?::(?<password>[^\s/]{1,200})@|(?=[:/]))/.source,
     /jdbc:oracle:\w{1,8}:[^\s/@]{1,200}\/(?<oracle>"[^"\r\n]{1,200}"|[^\s@]{1,200})@/.source,
     /(?<pem>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)/.source,
-    `(?:${NAMES})(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}`,
+    `(?:${NAME.source})(?!${HARMLESS.source})(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}`,
   ].join('|'),
   'gi',
 );
@@ -79,7 +79,7 @@ function value(text, start, line) {
   if (end === start && line.includes('"')) end = endOf(LITERAL, text, start) || start;
   if (end > start && matchAt(VALUE_END, text, end)) {
     const quote = quoted ? (quoted[1]?.length ?? 1) : 0;
-    return [start + quote, end - quote];
+    return [start + quote, text.endsWith(text.slice(start, start + quote), end) ? end - quote : end];
   }
   end = endOf(REST_OF_LINE, text, end);
   const empty = end === start;

@@ -52,6 +52,11 @@ public enum Syntax {
             case PROPERTIES -> PropertiesSyntax.check(body, deadline, slips);
             case XML -> XmlSyntax.check(body, deadline);
         };
+        if (error != null && Secrets.precede(body, error)) {
+            // Parsers quote what they have stumbled over.
+            error = new SyntaxError(
+                    error.line(), error.column(), "malformed at or after a secret, which may need quotes or escapes");
+        }
         return new SyntaxReport(error, error == null ? slips.warnings() : List.of());
     }
 }

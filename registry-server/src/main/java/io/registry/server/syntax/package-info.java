@@ -1,4 +1,4 @@
-/** Checks that configuration texts are well-formed, within bounds on time, depth and memory. */
+/** Checks that configuration texts are well-formed, within bounds on time, depth and memory, and finds their secrets. */
 @NullMarked
 package io.registry.server.syntax;
 

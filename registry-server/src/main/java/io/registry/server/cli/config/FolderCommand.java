@@ -80,6 +80,9 @@ public abstract class FolderCommand extends ConfigCommand {
                 description = "Exits with 0 also if different, so that only errors fail a pipeline.")
         private boolean exitZero;
 
+        @Mixin
+        ShowSecrets secrets = new ShowSecrets();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Plan plan = plan(terminal, storeToChange(terminal, ""));
@@ -90,7 +93,7 @@ public abstract class FolderCommand extends ConfigCommand {
             return exitZero || plan.steps().isEmpty() ? 0 : 1;
         }
 
-        private static void show(Terminal terminal, Plan.Step step) {
+        private void show(Terminal terminal, Plan.Step step) {
             Entry before = step.before();
             Draft after = step.after();
             if (before != null && after != null) {
@@ -117,7 +120,7 @@ public abstract class FolderCommand extends ConfigCommand {
                 terminal.print(step.name() + ": differs only in line endings or a byte-order mark");
             }
             // The log of a pipeline obeys control sequences too.
-            terminal.out().print(Printable.text(UnifiedDiff.between(step.name(), from, to)));
+            terminal.out().print(Printable.text(UnifiedDiff.between(step.name(), from, to, secrets)));
         }
     }
 

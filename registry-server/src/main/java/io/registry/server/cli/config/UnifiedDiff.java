@@ -2,9 +2,11 @@ package io.registry.server.cli.config;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 
@@ -20,15 +22,30 @@ final class UnifiedDiff {
 
     private UnifiedDiff() {}
 
-    /** An empty text stands for an absent entry. */
-    static String between(String name, String before, String after) {
-        List<String> from = lines(before);
-        List<String> to = lines(after);
+    /**
+     * An empty text stands for an absent entry. The texts are compared before they are masked, so a changed secret shows
+     * as a changed line.
+     */
+    static String between(String name, String before, String after, ShowSecrets secrets) {
+        List<String> plain = lines(before);
+        List<String> from = new ArrayList<>(lines(secrets.mask(before)));
+        List<String> to = lines(secrets.mask(after));
+        Patch<String> shown = new Patch<>();
+        int row = 0;
+        int shift = 0;
+        for (AbstractDelta<String> delta : patch(plain, lines(after)).getDeltas()) {
+            Chunk<String> source = delta.getSource();
+            hideInBoth(plain, from, to, row, source.getPosition(), shift);
+            shown.addDelta(new ChangeDelta<>(within(from, source), within(to, delta.getTarget())));
+            row = source.getPosition() + source.size();
+            shift += delta.getTarget().size() - source.size();
+        }
+        hideInBoth(plain, from, to, row, from.size(), shift);
         List<String> diff = UnifiedDiffUtils.generateUnifiedDiff(
                 from.isEmpty() ? "/dev/null" : "a/" + name,
                 to.isEmpty() ? "/dev/null" : "b/" + name,
                 from,
-                patch(from, to),
+                shown,
                 CONTEXT);
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < diff.size(); i++) {
@@ -41,6 +58,20 @@ final class UnifiedDiff {
             }
         }
         return text.toString();
+    }
+
+    /** An unchanged line may be a secret only in the new text, as below a renamed key. */
+    private static void hideInBoth(
+            List<String> plain, List<String> from, List<String> to, int start, int end, int shift) {
+        for (int row = start; row < end; row++) {
+            if (from.get(row).equals(plain.get(row))) {
+                from.set(row, to.get(row + shift));
+            }
+        }
+    }
+
+    private static Chunk<String> within(List<String> lines, Chunk<String> chunk) {
+        return new Chunk<>(chunk.getPosition(), lines.subList(chunk.getPosition(), chunk.getPosition() + chunk.size()));
     }
 
     /** Each keeps its line ending. */
