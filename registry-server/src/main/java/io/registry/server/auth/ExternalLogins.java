@@ -142,11 +142,11 @@ public final class ExternalLogins implements SourceRules {
         return proof != null && isInGrace(proof.source(), proof.roles() != null, proof.untilMillis());
     }
 
-    /** A browser's sign-in has no grace. Nor has a JWT while the deletion of its user could not end it. */
+    /** A browser's sign-in has no grace. */
     private boolean isInGrace(String source, boolean jwt, long endMillis) {
         return watches.stream()
                 .anyMatch(watch -> watch.source().name().equals(source)
-                        && (jwt ? users.isUpgradeFinalized() : watch.source().takesPasswords())
+                        && (jwt || watch.source().takesPasswords())
                         && watch.covers(endMillis));
     }
 
@@ -161,8 +161,7 @@ public final class ExternalLogins implements SourceRules {
         Account.External external = account.external();
         return external != null
                 && external.groupRoles().contains(Account.ADMIN_ROLE)
-                && nowMillis() - external.confirmedMillis() >= sessionLife.toMillis()
-                && users.isUpgradeFinalized();
+                && nowMillis() - external.confirmedMillis() >= sessionLife.toMillis();
     }
 
     @Override
@@ -194,9 +193,8 @@ public final class ExternalLogins implements SourceRules {
     public Account signIn(LoginSource source, LoginSource.User user, Origin origin) {
         Account before = store.state().accounts().external(source.name(), user.id());
         List<String> roles = List.copyOf(groupRoles.of(user));
-        Account.External now = users.isUpgradeFinalized()
-                ? new Account.External(source.name(), user.id(), roles, groupRoles.mappedGroups(user), nowMillis())
-                : new Account.External(source.name(), user.id(), roles);
+        Account.External now =
+                new Account.External(source.name(), user.id(), roles, groupRoles.mappedGroups(user), nowMillis());
         try {
             return users.signIn(now, user.login())
                     .thenCompose(account -> {

@@ -6,7 +6,6 @@ import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.HexFormat;
@@ -39,10 +38,6 @@ public final class ExternalUsers {
         this.log = log;
         this.store = store;
         this.secrets = secrets;
-    }
-
-    public boolean isUpgradeFinalized() {
-        return log.featureLevel() >= FeatureLevel.VERSION_1_1;
     }
 
     /** Returns the account of somebody whom a source has authenticated. Writes only if it is new or its roles differ. */

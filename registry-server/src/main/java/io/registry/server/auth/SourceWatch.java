@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +45,6 @@ public final class SourceWatch {
     private final Duration every;
     private final Duration grace;
     private final Path file;
-    private final BooleanSupplier mayStore;
     private final LongSupplier wallMillis;
 
     /** Whatever has expired by then could have been renewed; 0 if the source was never reached. */
@@ -60,17 +58,11 @@ public final class SourceWatch {
     private boolean saveFailed;
 
     public SourceWatch(
-            LoginSource source,
-            Duration sessionLife,
-            Duration grace,
-            Path dataDir,
-            BooleanSupplier mayStore,
-            LongSupplier wallMillis) {
+            LoginSource source, Duration sessionLife, Duration grace, Path dataDir, LongSupplier wallMillis) {
         this.source = source;
         this.every = Collections.min(List.of(PROBE_EVERY_MAX, sessionLife.dividedBy(10)));
         this.grace = grace;
         this.file = dataDir.resolve(source.name() + "-last-contact");
-        this.mayStore = mayStore;
         this.wallMillis = wallMillis;
     }
 
@@ -109,9 +101,7 @@ public final class SourceWatch {
         }
         failure = null;
         silentFromMillis = Long.MAX_VALUE;
-        if (mayStore.getAsBoolean()) {
-            save(memo);
-        }
+        save(memo);
     }
 
     private void save(String memo) {

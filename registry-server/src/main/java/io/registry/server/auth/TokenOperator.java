@@ -9,7 +9,6 @@ import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.time.Duration;
@@ -91,9 +90,8 @@ public final class TokenOperator {
             AccountOperator.checkBelow(
                     "API tokens of " + user, countValid(accounts.tokensOf(user), now), TOKENS_PER_USER_MAX);
             long end = owner.external() == null ? expiresAtMillis : externalExpiry(expiresAtMillis, now);
-            String storedCreator = log.featureLevel() >= FeatureLevel.VERSION_1_1 ? creator : "";
-            ApiToken token = new ApiToken(
-                    ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0, storedCreator);
+            ApiToken token =
+                    new ApiToken(ApiTokens.id(text), user, name, ApiTokens.hash(text), readOnly, now, end, 0, creator);
             return log.propose(new AccountCommand.CreateToken(token)).thenApply(result -> switch (result) {
                 case DONE -> {
                     removeExpiredSurplus(user, now);

@@ -7,7 +7,6 @@ import io.registry.server.core.member.PeerCall;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.persistent.AccountCommand;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentLog;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -106,10 +105,6 @@ public final class UserDeletion {
             }
         }
         List<String> notes = leftovers(before, name, similar);
-        if (account != null && !subjects.isEmpty() && log.featureLevel() < FeatureLevel.VERSION_1_1) {
-            subjects.clear();
-            notes.add("Their JWTs work until they expire, because the upgrade is not finalized.");
-        }
         // The account goes last, so that a deletion that has failed can be repeated.
         return CompletableFuture.allOf(subjects.stream()
                         .map(id -> log.propose(new AccountCommand.RevokeJwts(id, external.nowMillis()))

@@ -69,12 +69,7 @@ record NodeAuth(
                 groupRoles,
                 life,
                 source -> new SourceWatch(
-                        source,
-                        life,
-                        settings.sources().outageGrace(),
-                        properties.dataDir(),
-                        externalUsers::isUpgradeFinalized,
-                        clock::wallMillis),
+                        source, life, settings.sources().outageGrace(), properties.dataDir(), clock::wallMillis),
                 clock::wallMillis,
                 audit);
         Logins logins = new Logins(store, passwords, tokens, external, secrets, clock::nanos);

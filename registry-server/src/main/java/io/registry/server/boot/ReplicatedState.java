@@ -145,7 +145,6 @@ final class ReplicatedState {
                 loop,
                 local.clock(),
                 distro,
-                raft::featureLevel,
                 threads.disk());
 
         pushMetrics = new PushMetrics(base.meters());

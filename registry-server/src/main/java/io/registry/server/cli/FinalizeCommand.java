@@ -1,6 +1,5 @@
 package io.registry.server.cli;
 
-import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Format;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
@@ -8,7 +7,6 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
-import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -31,19 +29,11 @@ final class FinalizeCommand implements Subcommand {
         RemoteServer server = options.logIn(terminal);
         // Reads first, so that the write goes to an address that answers.
         server.call(Call.get("v3/admin/core/cluster/member"));
-        try {
-            JsonNode result = server.call(Call.of("POST", "v3/admin/core/cluster/upgrade/finalize"));
-            format.print(
-                    terminal,
-                    result,
-                    "the upgrade is finalized, at feature level " + Json.required(result, "featureLevel"));
-            return 0;
-        } catch (RemoteException e) {
-            if (e.isUnknownCall()) {
-                throw new CommandFailure(
-                        server.address() + " runs a version before 1.1.0 (expected: all members upgraded)");
-            }
-            throw e;
-        }
+        JsonNode result = server.call(Call.of("POST", "v3/admin/core/cluster/upgrade/finalize"));
+        format.print(
+                terminal,
+                result,
+                "the upgrade is finalized, at feature level " + Json.required(result, "featureLevel"));
+        return 0;
     }
 }

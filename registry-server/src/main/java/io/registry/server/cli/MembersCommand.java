@@ -46,13 +46,9 @@ final class MembersCommand implements Subcommand {
         return 0;
     }
 
-    /** Tells whether the release before a member's own can open its data; the empty text if the member does not say. */
+    /** Tells whether 1.7.0 can open a member's data; the empty text if the member does not say. */
     private static String wayBack(JsonNode member) {
-        JsonNode finalized = member.at("/figures/finalized");
-        if (!finalized.isBoolean()) {
-            return "";
-        }
-        String version = member.at("/figures/version").asString("");
-        return finalized.asBoolean() && FeatureLevel.RAISING_RELEASES.contains(version) ? "closed" : "open";
+        JsonNode level = member.at("/figures/featureLevel");
+        return !level.isInt() ? "" : level.asInt() > FeatureLevel.BASELINE ? "closed" : "open";
     }
 }

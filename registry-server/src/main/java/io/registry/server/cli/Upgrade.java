@@ -23,6 +23,6 @@ final class Upgrade {
     }
 
     static String version(JsonNode member) {
-        return member.hasNonNull("figures") ? member.at("/figures/version").asString("an older version") : "no answer";
+        return member.hasNonNull("figures") ? member.at("/figures/version").asString("") : "no answer";
     }
 }

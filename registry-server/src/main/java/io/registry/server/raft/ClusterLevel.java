@@ -6,9 +6,9 @@ import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.raft.port.RaftPortMessages;
-import io.registry.server.storage.LogMark;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the {@link FeatureLevel} of a cluster or standalone node: once if the log has none, and then only when the operator
- * finalizes an upgrade. The replicated state decides whether a cluster is new, so callers must have caught up.
+ * Commits the {@link FeatureLevel} of a cluster or standalone node: once if the log is below the baseline, and then only
+ * when the operator finalizes an upgrade. The replicated state decides whether a cluster is new, so callers must have
+ * caught up.
  *
  * <p><b>Threading</b>: thread-safe; never blocks.
  */
@@ -31,7 +32,6 @@ final class ClusterLevel {
     private final @Nullable Group group;
     private final GroupMembership membership;
     private final PersistentStore store;
-    private final LogMark mark;
     private final Function<byte[], CompletionStage<CommandResult>> log;
     private final Executor threads;
 
@@ -40,13 +40,11 @@ final class ClusterLevel {
             @Nullable Group group,
             GroupMembership membership,
             PersistentStore store,
-            LogMark mark,
             Function<byte[], CompletionStage<CommandResult>> log,
             Executor threads) {
         this.group = group;
         this.membership = membership;
         this.store = store;
-        this.mark = mark;
         this.log = log;
         this.threads = threads;
     }
@@ -55,44 +53,39 @@ final class ClusterLevel {
         return FeatureLevel.of(store.state());
     }
 
-    /** No command may precede the level, because a new cluster would then pass for an upgraded one. */
+    /** No command may precede the first level, because a new cluster would then pass for an upgraded one. */
     boolean allows(int level) {
-        return isStored() && level <= committed();
+        return level <= committed();
     }
 
-    /** Until its level is stored, the mark tells which release has written a standalone node's log. */
-    boolean allowsMark() {
-        return group != null || isStored();
-    }
-
-    private boolean isStored() {
-        return FeatureLevel.isStored(store.state());
-    }
-
-    /** Commits the first level, unless the log has one. */
+    /** Commits the first level, unless the log has reached the baseline. */
     CompletionStage<@Nullable Void> initialize() {
-        return isStored()
+        return allows(FeatureLevel.BASELINE)
                 ? done()
                 : done().thenApplyAsync(start -> initial(), threads)
-                        .thenCompose(level -> isStored() ? done() : commit(level));
+                        .thenCompose(level -> allows(FeatureLevel.BASELINE) ? done() : commit(level));
     }
 
+    /** A member that does not answer holds nothing up: if it cannot read the level, it halts until it is upgraded. */
     private int initial() {
-        boolean isNew = store.state().isBlank();
+        PersistentState state = store.state();
+        int level = state.isBlank() && !FeatureLevel.isStored(state) ? FeatureLevel.SUPPORTED : FeatureLevel.BASELINE;
         if (group == null) {
-            // Of the two releases of 1.0.0, only the later marks its log.
-            boolean marked = mark.reached().orElse(LogMark.EMPTY) != LogMark.EMPTY;
-            return isNew ? FeatureLevel.SUPPORTED : marked ? FeatureLevel.TRAFFIC : FeatureLevel.CONDITIONAL_REMOVAL;
+            return level;
         }
-        // A cluster with data and without a level comes from 0.1.
-        int level = isNew ? FeatureLevel.SUPPORTED : FeatureLevel.CONFIGURATION;
         for (ClusterMember member : membership.others()) {
             int supported = group.tryStatus(member)
                     .map(RaftPortMessages.Status::featureLevel)
                     .orElse(level);
+            if (supported < FeatureLevel.BASELINE) {
+                throw new RegistryException(
+                        ErrorCode.NOT_READY,
+                        "member " + member.http() + " supports feature level " + supported + " (expected: at least "
+                                + FeatureLevel.BASELINE + "; upgrade all members to 1.7.0 first)");
+            }
             level = Math.min(level, supported);
         }
-        return Math.max(level, committed());
+        return level;
     }
 
     /** Fails with {@code NOT_READY} if the cluster is below a level. */

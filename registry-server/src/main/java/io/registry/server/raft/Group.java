@@ -3,7 +3,6 @@ package io.registry.server.raft;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.HostPort;
 import io.registry.server.core.member.MemberAddress;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.net.MemberHosts;
 import io.registry.server.raft.port.ForeignNodes;
 import io.registry.server.raft.port.KnownMembers;
@@ -304,7 +303,6 @@ final class Group implements Closeable {
      * Returns a member's commit index; empty unless it leads a majority.
      *
      * @param exact see {@link RaftMember#leaderCommit}
-     * @throws RaftPortClient.Refused if the member is too old for the request
      */
     OptionalLong commitIndex(String address, boolean exact) throws IOException {
         Outcome outcome = RaftPortMessages.outcomes(
@@ -336,20 +334,8 @@ final class Group implements Closeable {
                 : ownSlowDisk(local);
     }
 
-    /** Returns a node's status. One that is too old to report it is presumed to have room. */
     Status status(String address) throws IOException {
-        try {
-            return RaftPortMessages.status(
-                    clients.to(address).call(RaftPortMessages.STATUS, new byte[0], HELLO_MILLIS));
-        } catch (RaftPortClient.Refused older) {
-            try {
-                // This request came with the release that stores configuration and drains.
-                var unused = commitIndex(address, false);
-                return Status.presumed(FeatureLevel.CONFIGURATION);
-            } catch (RaftPortClient.Refused oldest) {
-                return Status.presumed(FeatureLevel.BASE);
-            }
-        }
+        return RaftPortMessages.status(clients.to(address).call(RaftPortMessages.STATUS, new byte[0], HELLO_MILLIS));
     }
 
     /** Returns a member's status; empty if it does not answer. Thread-safe. */

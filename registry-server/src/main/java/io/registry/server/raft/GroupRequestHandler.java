@@ -40,7 +40,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     private static final int PROPOSE_MILLIS = 3_000;
 
     /** Servers that support a higher level introduce themselves. */
-    private static final int LAST_ANONYMOUS_LEVEL = FeatureLevel.CONDITIONAL_REMOVAL;
+    private static final int LAST_ANONYMOUS_LEVEL = 4;
 
     private final ClusterMember self;
     private final Group group;

@@ -1,5 +1,6 @@
 package io.registry.server.raft;
 
+import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
@@ -110,7 +111,7 @@ final class HistoryRoom {
     private CompletableFuture<?> limit(long room) {
         bytesMax = room;
         return store.state().history().bytes() > room
-                ? log.propose(new ConfigCommand.TrimHistory(0, room, log.historyRules()))
+                ? log.propose(new ConfigCommand.TrimHistory(0, room, HistoryRules.CURRENT))
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(null);
     }

@@ -166,8 +166,7 @@ public final class RaftLog implements PersistentLog {
         this.continuity = new LogContinuity(config, mark, nanos);
         this.membership = new GroupMembership(config, loop);
         this.group = GroupParts.of(config, membership, new LocalLog(), mark, admission, hosts, loop, nanos, peers);
-        this.levels =
-                new ClusterLevel(group == null ? null : group.group(), membership, store, mark, this::submit, peers);
+        this.levels = new ClusterLevel(group == null ? null : group.group(), membership, store, this::submit, peers);
         this.scaleDown = group == null ? null : group.scaleDown();
         this.historyRoom = new HistoryRoom(disk, store, this, () -> HistoryRoom.ask(group, membership, peers));
     }
@@ -299,9 +298,7 @@ public final class RaftLog implements PersistentLog {
                 open.machine.eraseIfDue(this);
             }
             open.keepVote(member);
-            if (levels.allowsMark()) {
-                continuity.markIfDue(member);
-            }
+            continuity.markIfDue(member);
             if (group != null) {
                 settled = watchMembership(group, open, member);
             } else if (member.isClosed()) {
@@ -553,7 +550,7 @@ public final class RaftLog implements PersistentLog {
         @Override
         public void caughtUp() {
             // A long replay ends stale; the next round follows at once.
-            if (staleness().isCurrent() && !(ready.isDone() && levels.allows(FeatureLevel.BASE))) {
+            if (staleness().isCurrent() && !(ready.isDone() && levels.allows(FeatureLevel.BASELINE))) {
                 initializeLevel();
             }
         }
@@ -600,10 +597,6 @@ public final class RaftLog implements PersistentLog {
                     ErrorCode.OVER_LIMIT,
                     "bytes of one change: " + entry.length + " (expected: at most " + bytesMax + ")");
         }
-        // Older members can neither receive nor read a larger entry.
-        int level = entry.length > LogSizes.CHUNK_BYTES_MAX - LogSizes.HEADER_BYTES
-                ? Math.max(FeatureLevel.HISTORY, command.featureLevel())
-                : command.featureLevel();
         if (membership.left()) {
             throw noLongerMember();
         }
@@ -611,7 +604,7 @@ public final class RaftLog implements PersistentLog {
             throw Refusal.superseded();
         }
         admission.check(entry);
-        return large.admit(entry.length, () -> submit(entry, level));
+        return large.admit(entry.length, () -> submit(entry, command.featureLevel()));
     }
 
     private CompletionStage<CommandResult> submit(byte[] entry, int level) {
@@ -808,9 +801,7 @@ public final class RaftLog implements PersistentLog {
         try {
             if (open != null) {
                 open.close();
-                if (levels.allowsMark()) {
-                    continuity.markNow(open);
-                }
+                continuity.markNow(open);
             }
             if (group != null) {
                 group.close();

@@ -64,11 +64,6 @@ public final class RemoteException extends IOException {
         return requiresTls() ? new RemoteException(status, getMessage() + " (expected: " + expected + ")") : this;
     }
 
-    /** Returns whether a server of this project is too old for the call. The 404 of a proxy does not count. */
-    public boolean isUnknownCall() {
-        return status == 501 || status == 404 && reason.startsWith("No endpoint");
-    }
-
     public boolean isDenial() {
         return status == 401 || status == 403;
     }

@@ -3,6 +3,7 @@ package io.registry.server.storage;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.model.account.Account;
+import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.AccountCommand;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -267,7 +268,7 @@ public final class Restore {
         }
 
         void trimHistory(long bytesMax) {
-            commit(new ConfigCommand.TrimHistory(0, bytesMax, log.historyRules()));
+            commit(new ConfigCommand.TrimHistory(0, bytesMax, HistoryRules.CURRENT));
         }
 
         /** Commits a command that is not one of the backup's, after all that were proposed before. */

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot format of ephemeral records: magic number, version, time, records and a checksum. Numbers are
- * big-endian; strings are length-prefixed UTF-8. A corrupt snapshot is rejected entirely. From version 1.6.0 on, the
- * whole file may be compressed with gzip.
+ * big-endian; strings are length-prefixed UTF-8. A corrupt snapshot is rejected entirely. The whole file is
+ * compressed with gzip, unless it was written below level 13.
  */
 final class SnapshotCodec {
 

@@ -9,7 +9,6 @@ import io.registry.distro.port.DistroClock;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
-import io.registry.server.core.persistent.FeatureLevel;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +69,6 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
     private final RegistryLoop loop;
     private final DistroClock clock;
     private final DistroProtocol<ServiceKey, ClientData> distro;
-    private final IntSupplier featureLevel;
     private final Executor writer;
     private boolean begun;
     private long snapshotMillis;
@@ -100,7 +97,6 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
      *
      * @param interval how long changes are batched
      * @param lease how long loaded records stay listed
-     * @param featureLevel supplies the committed level, on any thread
      * @param writer a serial executor that may block
      */
     public WarmRestart(
@@ -110,7 +106,6 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             RegistryLoop loop,
             DistroClock clock,
             DistroProtocol<ServiceKey, ClientData> distro,
-            IntSupplier featureLevel,
             Executor writer) {
         this.file = directory.resolve(FILE);
         this.renewal = directory.resolve(RENEWAL);
@@ -119,7 +114,6 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
         this.loop = loop;
         this.clock = clock;
         this.distro = distro;
-        this.featureLevel = featureLevel;
         this.writer = writer;
     }
 
@@ -265,15 +259,8 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
             Written last = written;
             long bytes = Files.exists(file) ? Files.size(file) : 0;
             if (!mayRenew || last == null || last.checksum() != checksum || last.fileBytes() != bytes) {
-                // Earlier versions would take a compressed file for a damaged one.
-                boolean compress = featureLevel.getAsInt() >= FeatureLevel.VERSION_1_6;
                 AtomicInteger plainBytes = new AtomicInteger();
-                AtomicFile.write(
-                        file,
-                        out -> plainBytes.set(
-                                compress
-                                        ? SnapshotCodec.encodeCompressed(now, records, out)
-                                        : SnapshotCodec.encode(now, records, out)));
+                AtomicFile.write(file, out -> plainBytes.set(SnapshotCodec.encodeCompressed(now, records, out)));
                 last = new Written(now, checksum, Files.size(file), plainBytes.get());
                 written = last;
             }

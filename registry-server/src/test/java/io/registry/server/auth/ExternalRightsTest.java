@@ -8,9 +8,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.LateLog;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.account.Account;
-import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.AccountCommand;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -89,7 +87,7 @@ class ExternalRightsTest {
 
     private void start(String administrators) {
         ExternalUsers users = new ExternalUsers(log, store, secrets);
-        watch = new SourceWatch(source, LIFE, Duration.ofDays(1), files, users::isUpgradeFinalized, now::get);
+        watch = new SourceWatch(source, LIFE, Duration.ofDays(1), files, now::get);
         ExternalLogins external = new ExternalLogins(
                 store,
                 users,
@@ -268,23 +266,5 @@ class ExternalRightsTest {
                 .containsExactly(
                         "roles=[ROLE_ADMIN] groups=[cn=ops,dc=org; ops]",
                         "roles=[] before=[ROLE_ADMIN] groups=[sales]");
-    }
-
-    @Test
-    void nothingNewIsStoredBeforeTheUpgradeIsFinalized(@TempDir Path empty) {
-        log.level(FeatureLevel.TRAFFIC);
-        files = empty;
-        start("ops");
-        Credentials token = apiToken();
-        pass(61);
-
-        assertThat(may(token, Rule.ADMINISTER)).isTrue();
-        assertThat(policy.accounts().user("ldap/mei"))
-                .extracting(Account::external)
-                .isEqualTo(new Account.External("ldap", "1", List.of(Account.ADMIN_ROLE)));
-        assertThat(policy.accounts().tokensOf("ldap/mei"))
-                .extracting(ApiToken::creator)
-                .containsExactly("");
-        assertThat(empty).isEmptyDirectory();
     }
 }

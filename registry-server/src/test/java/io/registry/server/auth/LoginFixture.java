@@ -50,7 +50,7 @@ public final class LoginFixture {
     public LoginFixture(PersistentStore store, LoginSource source, Path dataDir, LongSupplier millis) {
         Secrets secrets = new Secrets();
         tokens = new Tokens(store, List.of(), LIFE, millis);
-        watch = new SourceWatch(source, LIFE, GRACE, dataDir, () -> true, millis);
+        watch = new SourceWatch(source, LIFE, GRACE, dataDir, millis);
         ExternalLogins external = new ExternalLogins(
                 store,
                 new ExternalUsers(new LateLog(store), store, secrets),

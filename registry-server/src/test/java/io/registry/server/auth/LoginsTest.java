@@ -48,8 +48,7 @@ class LoginsTest {
             () -> false,
             new GroupRoles(List.of()),
             Duration.ofHours(1),
-            source -> new SourceWatch(
-                    source, Duration.ofHours(1), Duration.ZERO, Path.of("unused"), () -> false, () -> 1),
+            source -> new SourceWatch(source, Duration.ofHours(1), Duration.ZERO, Path.of("unused"), () -> 1),
             () -> 1,
             event -> {});
     private Logins logins;

@@ -41,8 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RollingUpgradeIT {
 
     private static final String FINALIZE = "/v3/admin/core/cluster/upgrade/finalize";
-    private static final Set<Stored> AFTER_LEVEL_4 = Set.of(
-            Stored.VERSIONS, Stored.TOKEN, Stored.ROLE, Stored.EXTERNAL_USER, Stored.IMPORT_MARK, Stored.GRAY_RELEASE);
     private static final String EMPTYING = "emptying";
     private static final String ENTRY = "/v3/admin/cs/config";
     private static final String SERVICE = "partly-drained";
@@ -81,14 +79,7 @@ class RollingUpgradeIT {
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
                 List<TestServer> old = List.copyOf(cluster.nodes());
-                int level = switch (release) {
-                    case V1_0_0_FIRST -> FeatureLevel.CONDITIONAL_REMOVAL;
-                    case V1_0_0_SECOND -> FeatureLevel.TRAFFIC;
-                    case V1_5_0 -> FeatureLevel.HISTORY_KINDS;
-                    case V1_6_0, V1_7_0 -> FeatureLevel.VERSION_1_6;
-                    default -> FeatureLevel.VERSION_1_1;
-                };
-                writers.leaveOut(level < FeatureLevel.TRAFFIC ? AFTER_LEVEL_4 : Set.of());
+                int level = FeatureLevel.BASELINE;
                 writers.awaitWrite(members.get(0));
                 // The account comes first, because a member may refuse it while it hashes the passwords of the writers.
                 drainAndCreateAccount(members.get(0));
@@ -123,9 +114,7 @@ class RollingUpgradeIT {
                 awaitListeners(members);
                 upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
                 roll.accept(EMPTYING, upgraded.get(0));
-                if (level < FeatureLevel.GRAY_RELEASES) {
-                    assertGrayReleasesRefused(members.get(0), members, writers);
-                }
+
                 assertBackupIsRead(released, members.get(0), directory.resolve("saved"));
 
                 old.forEach(member -> roll.accept("downgrade", member));
@@ -202,33 +191,6 @@ class RollingUpgradeIT {
         String output = new String(backup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(backup.waitFor()).as(output).isZero();
         assertThat(output).contains("configuration entries");
-    }
-
-    private void assertGrayReleasesRefused(String upgraded, List<String> members, Writers writers) {
-        call(upgraded, "POST", ENTRY, gray("content", "plain"));
-
-        assertThat(List.of(
-                        calls.exchange(
-                                upgraded,
-                                SETTLED,
-                                "PUT",
-                                ENTRY + "/gray",
-                                gray("grayName", "all", "percent", 100, "content", "x")),
-                        calls.exchange(
-                                upgraded, SETTLED, "POST", ENTRY, gray("betaIps", "127.0.0.0/8", "content", "x")),
-                        calls.exchange(
-                                upgraded, SETTLED, "POST", "/v1/cs/configs", gray("tag", "blue", "content", "x"))))
-                .allSatisfy(
-                        answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(503));
-        // Nothing is to be stored, so no member is too old for it.
-        call(upgraded, "DELETE", ENTRY + "/beta", gray());
-
-        assertServed("plain", members, writers);
-        assertThat(call(upgraded, "GET", ENTRY + "/gray", gray()).data()).isEmpty();
-        assertThat(call(upgraded, "GET", "/v3/admin/cs/history/list", gray())
-                        .data()
-                        .required("pageItems"))
-                .hasSize(1);
     }
 
     private void awaitListeners(List<String> members) {

@@ -69,7 +69,7 @@ class ClusterLevelTest {
         try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
             List<Node> nodes = group.start();
             LogFixture leader = nodes.get(0).fixture();
-            leader.insist(FeatureLevel.commit(FeatureLevel.CONFIGURATION));
+            leader.insist(FeatureLevel.commit(FeatureLevel.BASELINE));
             Node old = nodes.get(2);
             old.wipe();
             assertThatThrownBy(() -> finalizeUpgrade(leader))

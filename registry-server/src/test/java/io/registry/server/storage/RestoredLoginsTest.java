@@ -175,7 +175,7 @@ class RestoredLoginsTest {
 
     @Test
     void untilTheFinalizationLoginsAndBackupsAreThoseOfTheReleaseBefore() throws IOException {
-        production.store.apply(FeatureLevel.commit(FeatureLevel.VERSION_1_6));
+        production.store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
         String login = production.logIn();
         List<VerifyingKey> keys = new ArrayList<>();
         production.backup().readKeys(keys::add);

@@ -10,7 +10,6 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.core.CoreFixture;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.command.HeartbeatResult;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.ReleasedVersion;
 import io.registry.server.testkit.SavedInstances;
@@ -37,7 +36,6 @@ class WarmRestartTest {
     private Path directory;
 
     private final ServiceKey orders = service("orders");
-    private int level = FeatureLevel.SUPPORTED;
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 60})
@@ -205,29 +203,10 @@ class WarmRestartTest {
     }
 
     @Test
-    void theSnapshotIsPlainUntilTheUpgradeIsFinalized() throws IOException {
-        level = FeatureLevel.HISTORY_KINDS;
-        CoreFixture core = idleNode();
-        assertThat(SavedInstances.areCompressed(directory)).isFalse();
-        assertThat(loadAt(LEASE)).hasSize(1);
-
-        level = FeatureLevel.VERSION_1_6;
-        assertThat(loadAt(LEASE)).hasSize(1);
-        register(core.connect("second"), core, 81);
-        core.time.advance(Duration.ofSeconds(10));
-
-        assertThat(SavedInstances.areCompressed(directory)).isTrue();
-        assertThat(loadAt(LEASE)).hasSize(2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
-    void aLargeSnapshotIsRewrittenLessOften(int committed) throws IOException {
-        level = committed;
+    void aLargeSnapshotIsRewrittenLessOften() throws IOException {
         CoreFixture core = new CoreFixture();
         Duration interval = Duration.ofMillis(1);
-        core.witness = new WarmRestart(
-                directory, interval, LEASE, core.loop, core.time, core.distro, () -> level, Runnable::run);
+        core.witness = new WarmRestart(directory, interval, LEASE, core.loop, core.time, core.distro, Runnable::run);
         // About 60 KB before compression, which is worth 15 of these intervals.
         for (int port = 1; port <= 50; port++) {
             var large = instance("10.0.0.1", port).with(1, true, Map.of("text", "x".repeat(1000)));
@@ -317,10 +296,8 @@ class WarmRestartTest {
         assertThat(after.shown(orders)).containsExactly("10.0.0.1:80");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
-    void aDamagedFileIsSetAsideAndTheStartGoesOn(int committed) throws IOException {
-        level = committed;
+    @Test
+    void aDamagedFileIsSetAsideAndTheStartGoesOn() throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -337,10 +314,8 @@ class WarmRestartTest {
         assertThat(file).doesNotExist();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
-    void aFileThatIsCutOffAnywhereIsSetAside(int committed) throws IOException {
-        level = committed;
+    @Test
+    void aFileThatIsCutOffAnywhereIsSetAside() throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -369,10 +344,8 @@ class WarmRestartTest {
         assertThat(after.shown(orders)).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.HISTORY_KINDS, FeatureLevel.VERSION_1_6})
-    void aFileThatIsTooOldIsNotRead(int committed) throws IOException {
-        level = committed;
+    @Test
+    void aFileThatIsTooOldIsNotRead() throws IOException {
         CoreFixture before = new CoreFixture();
         register(before.connect("old"), before, 80);
         keeper(before).writeNow();
@@ -390,14 +363,7 @@ class WarmRestartTest {
 
     private WarmRestart keeper(CoreFixture core) {
         return new WarmRestart(
-                directory,
-                Duration.ofSeconds(10),
-                LEASE,
-                core.loop,
-                core.time,
-                core.distro,
-                () -> level,
-                Runnable::run);
+                directory, Duration.ofSeconds(10), LEASE, core.loop, core.time, core.distro, Runnable::run);
     }
 
     private void register(CoreFixture.Receiver client, CoreFixture core, int port) {

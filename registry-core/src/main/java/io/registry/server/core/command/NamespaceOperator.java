@@ -9,7 +9,6 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.TrafficCommand;
@@ -111,7 +110,7 @@ public final class NamespaceOperator {
                 return CompletableFuture.completedFuture(false);
             }
             checkRoom();
-            return log.proposeOr(new AdminCommand.CreateNamespace(namespace), new AdminCommand.PutNamespace(namespace))
+            return log.propose(new AdminCommand.CreateNamespace(namespace))
                     .thenApply(result -> result == CommandResult.DONE);
         });
     }
@@ -134,16 +133,15 @@ public final class NamespaceOperator {
             checkUnchanged(namespace);
             return CompletableFuture.completedFuture(true);
         }
-        PersistentCommand put = new AdminCommand.PutNamespace(namespace);
         return log.whenCurrent(() -> {
             if (isInUse(namespace.id())) {
                 if (!exists(namespace.id())) {
                     checkRoom();
                 }
-                return log.propose(put).thenApply(result -> true);
+                return log.propose(new AdminCommand.PutNamespace(namespace)).thenApply(result -> true);
             }
             return exists(namespace.id())
-                    ? log.proposeOr(new AdminCommand.UpdateNamespace(namespace), put)
+                    ? log.propose(new AdminCommand.UpdateNamespace(namespace))
                             .thenApply(result -> result == CommandResult.DONE)
                     : CompletableFuture.completedFuture(false);
         });

@@ -66,9 +66,7 @@ public final class ServiceOperator {
             }
             limits.check(services, null, true, 0);
             checkLength(metadata);
-            return log.proposeOr(
-                            new NamingCommand.CreateService(service, metadata),
-                            new NamingCommand.PutService(service, metadata))
+            return log.propose(new NamingCommand.CreateService(service, metadata))
                     .thenAccept(result -> {
                         if (result == CommandResult.CONFLICT) {
                             throw exists(service);
@@ -96,10 +94,12 @@ public final class ServiceOperator {
             checkLength(metadata);
             ServiceMetadata kept = new ServiceMetadata(
                     ephemeral, metadata.protectThreshold(), metadata.metadata(), metadata.selector());
-            PersistentCommand put = new NamingCommand.PutService(service, kept);
             // A service that only its instances have created has no metadata to replace.
             boolean described = store.state().service(service).metadata() != null;
-            return (described ? log.proposeOr(new NamingCommand.UpdateService(service, kept), put) : log.propose(put))
+            return log.propose(
+                            described
+                                    ? new NamingCommand.UpdateService(service, kept)
+                                    : new NamingCommand.PutService(service, kept))
                     .thenAccept(result -> {
                         if (result == CommandResult.ABSENT) {
                             throw notFound(service);

@@ -11,10 +11,9 @@ import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
-import io.registry.server.core.persistent.FeatureLevel;
-import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
@@ -320,8 +319,7 @@ public final class ConfigOperator {
      * Creates or edits an entry. A publication that changes nothing succeeds and adds no version.
      *
      * @param replaces the expected MD5 of the current text; empty for an unconditional write
-     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs, and with {@code NOT_READY} if a
-     *     member is too old for a description, a tag, a message or so long a text
+     * @return fails with {@code ILLEGAL_STATE} and {@link #CAS_FAILED} if the MD5 differs
      */
     public CompletionStage<@Nullable Void> publish(Origin origin, ConfigKey key, Draft draft, String replaces) {
         return publish(origin, key, draft, replaces, "");
@@ -335,11 +333,8 @@ public final class ConfigOperator {
             checkRoom(1);
         }
         String condition = replaces.isBlank() ? null : replaces;
-        Supplier<PersistentCommand> versioned =
-                () -> new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message()));
-        Supplier<PersistentCommand> plain = () -> new ConfigCommand.PutConfig(
-                key, edit.applyTo(store.state().configuration().get(key), history.context(origin)), condition);
-        return (hasLabels(edit) || !draft.message().isEmpty() ? log.propose(versioned.get()) : write(versioned, plain))
+        return log.propose(
+                        new ConfigCommand.PublishConfig(key, edit, condition, history.context(origin, draft.message())))
                 .thenAccept(ConfigOperator::checkNoConflict);
     }
 
@@ -388,19 +383,6 @@ public final class ConfigOperator {
     /** A text with a key stays as it was, even if that does not decrypt it. */
     private ConfigEdit pastEdit(ConfigKey key, Draft draft) {
         return drafts.edit(draft.encryptedDataKey().isEmpty() ? encryption.encrypt(key, draft, null) : draft, "");
-    }
-
-    /** Writes without a version only if a member is too old, and not because this one has yet to learn of the level. */
-    private CompletionStage<CommandResult> write(
-            Supplier<PersistentCommand> versioned, Supplier<PersistentCommand> plain) {
-        Supplier<CompletionStage<CommandResult>> step =
-                () -> log.propose((log.featureLevel() >= FeatureLevel.HISTORY ? versioned : plain).get());
-        return log.featureLevel() >= FeatureLevel.HISTORY ? step.get() : log.whenCurrent(step);
-    }
-
-    private static boolean hasLabels(ConfigEdit edit) {
-        return edit.description() != null && !edit.description().isEmpty()
-                || edit.tags() != null && !edit.tags().isEmpty();
     }
 
     static void checkNoConflict(CommandResult result) {
@@ -478,30 +460,18 @@ public final class ConfigOperator {
     }
 
     /**
-     * Removes an entry with its gray releases. While a member is too old for a compare-and-set, a concurrent write can go unnoticed.
+     * Removes an entry with its gray releases.
      *
      * @param expectedMd5 that of the present text; empty for an unconditional write
      * @param message as in a {@link Draft}
      * @return fails like a publication if the text has another MD5
      */
     public CompletionStage<@Nullable Void> remove(Origin origin, ConfigKey key, String expectedMd5, String message) {
-        if (expectedMd5.isBlank()) {
-            Supplier<PersistentCommand> versioned =
-                    () -> new ConfigCommand.DeleteConfig(key, history.context(origin, message));
-            return (message.isEmpty()
-                            ? write(versioned, () -> new ConfigCommand.RemoveConfig(key))
-                            : log.propose(versioned.get()))
-                    .thenAccept(result -> {});
-        }
-        return log.<@Nullable Void>whenCurrent(() -> {
-            ConfigEntry entry = store.state().configuration().get(key);
-            checkNoConflict(
-                    entry == null || entry.md5().equals(expectedMd5) ? CommandResult.DONE : CommandResult.CONFLICT);
-            PersistentCommand conditional =
-                    new ConfigCommand.DeleteConfigIf(key, expectedMd5, history.context(origin, message));
-            return conditional.featureLevel() <= log.featureLevel() || !message.isEmpty()
-                    ? log.propose(conditional).thenAccept(ConfigOperator::checkNoConflict)
-                    : remove(origin, key);
-        });
+        WriteContext context = history.context(origin, message);
+        return log.propose(
+                        expectedMd5.isBlank()
+                                ? new ConfigCommand.DeleteConfig(key, context)
+                                : new ConfigCommand.DeleteConfigIf(key, expectedMd5, context))
+                .thenAccept(ConfigOperator::checkNoConflict);
     }
 }

@@ -7,6 +7,7 @@ import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
+import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -176,7 +177,7 @@ public final class HistoryOperator {
     public Rewind preview(String namespace, long atMillis) {
         ConfigNames.namespace(namespace);
         ConfigOperator.checkComplete(complete.getAsBoolean(), "the history of a namespace");
-        return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), log.historyRules());
+        return Rewind.plan(store.state(), namespace, atMillis, wallMillis.getAsLong(), HistoryRules.CURRENT);
     }
 
     /** Counts the gray releases that a rewind leaves in force. */
@@ -264,7 +265,7 @@ public final class HistoryOperator {
             return CompletableFuture.<@Nullable Void>completedFuture(null);
         }
         return log.propose(
-                        new ConfigCommand.TrimHistory(millis, limits.history().bytes(), log.historyRules()))
+                        new ConfigCommand.TrimHistory(millis, limits.history().bytes(), HistoryRules.CURRENT))
                 .thenCompose(result -> trimBefore(millis));
     }
 
@@ -291,7 +292,7 @@ public final class HistoryOperator {
                 ids.getAsLong(),
                 limits.history().versions(),
                 Math.min(limits.history().bytes(), log.historyBytesMax()),
-                log.historyRules(),
+                HistoryRules.CURRENT,
                 Drafts.message(message));
     }
 }

@@ -143,13 +143,6 @@ public sealed interface AccountCommand extends PersistentCommand {
      */
     record PutExternalUser(String name, String passwordHash, Account.External external) implements AccountCommand {
         @Override
-        public int levelOfValues() {
-            return external.groups().isEmpty() && external.confirmedMillis() == 0
-                    ? FeatureLevel.BASE
-                    : FeatureLevel.VERSION_1_1;
-        }
-
-        @Override
         public PersistentChange applyTo(StateEditor editor) {
             Accounts accounts = editor.state().accounts();
             Account before = accounts.user(name);
@@ -185,11 +178,6 @@ public sealed interface AccountCommand extends PersistentCommand {
 
     /** Adds an API token if its user exists, unless its id or name is taken. */
     record CreateToken(ApiToken token) implements AccountCommand {
-        @Override
-        public int levelOfValues() {
-            return token.creator().isEmpty() ? FeatureLevel.BASE : FeatureLevel.VERSION_1_1;
-        }
-
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             Accounts accounts = editor.state().accounts();
@@ -256,6 +244,11 @@ public sealed interface AccountCommand extends PersistentCommand {
 
     /** Accepts the logins that the cluster of a backup has issued, until the key expires. */
     record AcceptKey(VerifyingKey key) implements AccountCommand {
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.VERSION_2_0;
+        }
+
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.set(AccountStorage.VERIFYING_KEYS, key.id(), key);

@@ -136,7 +136,7 @@ public final class AccountStorage {
             .sized((id, key) -> object(id, key.publicKey()));
 
     static final List<CommandKind> COMMANDS = List.of(
-            command(FoundAccess.class, CommandCase.FOUND_ACCESS, FeatureLevel.BASE)
+            command(FoundAccess.class, CommandCase.FOUND_ACCESS)
                     .written((found, out) -> out.getFoundAccessBuilder()
                             .setAdministrator(found.administrator())
                             .setPasswordHash(found.passwordHash())
@@ -146,7 +146,7 @@ public final class AccountStorage {
                         return new FoundAccess(
                                 found.getAdministrator(), found.getPasswordHash(), fromMessage(found.getKey()));
                     }),
-            command(PutUser.class, CommandCase.PUT_USER, FeatureLevel.BASE)
+            command(PutUser.class, CommandCase.PUT_USER)
                     .written((put, out) -> {
                         var message =
                                 out.getPutUserBuilder().setName(put.name()).setPasswordHash(put.passwordHash());
@@ -159,32 +159,32 @@ public final class AccountStorage {
                         return new PutUser(
                                 put.getName(), put.getPasswordHash(), put.hasReplaces() ? put.getReplaces() : null);
                     }),
-            command(RemoveUser.class, CommandCase.REMOVE_USER, FeatureLevel.BASE)
+            command(RemoveUser.class, CommandCase.REMOVE_USER)
                     .written((remove, out) -> out.getRemoveUserBuilder().setName(remove.name()))
                     .read(in -> new RemoveUser(in.getRemoveUser().getName())),
-            command(BindRole.class, CommandCase.BIND_ROLE, FeatureLevel.BASE)
+            command(BindRole.class, CommandCase.BIND_ROLE)
                     .written((bind, out) ->
                             out.getBindRoleBuilder().setRole(bind.role()).setUser(bind.user()))
                     .read(in -> new BindRole(
                             in.getBindRole().getRole(), in.getBindRole().getUser())),
-            command(UnbindRole.class, CommandCase.UNBIND_ROLE, FeatureLevel.BASE)
+            command(UnbindRole.class, CommandCase.UNBIND_ROLE)
                     .written((unbind, out) ->
                             out.getUnbindRoleBuilder().setRole(unbind.role()).setUser(unbind.user()))
                     .read(in -> new UnbindRole(
                             in.getUnbindRole().getRole(), in.getUnbindRole().getUser())),
-            command(Grant.class, CommandCase.GRANT, FeatureLevel.BASE)
+            command(Grant.class, CommandCase.GRANT)
                     .written((grant, out) -> out.getGrantBuilder().setPermission(toMessage(grant.permission())))
                     .read(in -> new Grant(fromMessage(in.getGrant().getPermission()))),
-            command(Revoke.class, CommandCase.REVOKE, FeatureLevel.BASE)
+            command(Revoke.class, CommandCase.REVOKE)
                     .written((revoke, out) -> out.getRevokeBuilder().setPermission(toMessage(revoke.permission())))
                     .read(in -> new Revoke(fromMessage(in.getRevoke().getPermission()))),
-            command(DeleteUser.class, CommandCase.DELETE_USER, FeatureLevel.ACCOUNTS)
+            command(DeleteUser.class, CommandCase.DELETE_USER)
                     .written((delete, out) -> out.getDeleteUserBuilder().setName(delete.name()))
                     .read(in -> new DeleteUser(in.getDeleteUser().getName())),
-            command(DemoteUser.class, CommandCase.DEMOTE_USER, FeatureLevel.ACCOUNTS)
+            command(DemoteUser.class, CommandCase.DEMOTE_USER)
                     .written((demote, out) -> out.getDemoteUserBuilder().setName(demote.name()))
                     .read(in -> new DemoteUser(in.getDemoteUser().getName())),
-            command(PutExternalUser.class, CommandCase.PUT_EXTERNAL_USER, FeatureLevel.ACCOUNTS)
+            command(PutExternalUser.class, CommandCase.PUT_EXTERNAL_USER)
                     .written((put, out) -> out.getPutExternalUserBuilder()
                             .setName(put.name())
                             .setPasswordHash(put.passwordHash())
@@ -194,25 +194,25 @@ public final class AccountStorage {
                         return new PutExternalUser(
                                 put.getName(), put.getPasswordHash(), fromMessage(put.getExternal()));
                     }),
-            command(DefineRole.class, CommandCase.DEFINE_ROLE, FeatureLevel.ACCOUNTS)
+            command(DefineRole.class, CommandCase.DEFINE_ROLE)
                     .written((define, out) -> out.getDefineRoleBuilder().setName(define.role()))
                     .read(in -> new DefineRole(in.getDefineRole().getName())),
-            command(DeleteRole.class, CommandCase.DELETE_ROLE, FeatureLevel.ACCOUNTS)
+            command(DeleteRole.class, CommandCase.DELETE_ROLE)
                     .written((delete, out) -> out.getDeleteRoleBuilder().setName(delete.role()))
                     .read(in -> new DeleteRole(in.getDeleteRole().getName())),
-            command(CreateToken.class, CommandCase.CREATE_TOKEN, FeatureLevel.ACCOUNTS)
+            command(CreateToken.class, CommandCase.CREATE_TOKEN)
                     .written((create, out) -> out.setCreateToken(toMessage(create.token())))
                     .read(in -> new CreateToken(fromMessage(in.getCreateToken()))),
-            command(RevokeToken.class, CommandCase.REVOKE_TOKEN, FeatureLevel.ACCOUNTS)
+            command(RevokeToken.class, CommandCase.REVOKE_TOKEN)
                     .written((revoke, out) -> out.getRevokeTokenBuilder().setId(revoke.id()))
                     .read(in -> new RevokeToken(in.getRevokeToken().getId())),
-            command(RevokeJwts.class, CommandCase.REVOKE_JWTS, FeatureLevel.VERSION_1_1)
+            command(RevokeJwts.class, CommandCase.REVOKE_JWTS)
                     .written((revoke, out) -> out.getRevokeJwtsBuilder()
                             .setSubject(revoke.subject())
                             .setIssuedUntilMillis(revoke.issuedUntilMillis()))
                     .read(in -> new RevokeJwts(
                             in.getRevokeJwts().getSubject(), in.getRevokeJwts().getIssuedUntilMillis())),
-            command(RecordTokenUse.class, CommandCase.RECORD_TOKEN_USE, FeatureLevel.ACCOUNTS)
+            command(RecordTokenUse.class, CommandCase.RECORD_TOKEN_USE)
                     .written((used, out) -> {
                         var message = out.getRecordTokenUseBuilder();
                         used.uses()
@@ -222,10 +222,10 @@ public final class AccountStorage {
                     .read(in -> new RecordTokenUse(in.getRecordTokenUse().getUsesList().stream()
                             .map(use -> new ApiToken.Use(use.getId(), use.getAtMillis()))
                             .toList())),
-            command(AcceptKey.class, CommandCase.ACCEPT_KEY, FeatureLevel.VERSION_2_0)
+            command(AcceptKey.class, CommandCase.ACCEPT_KEY)
                     .written((accept, out) -> out.setAcceptKey(toMessage(accept.key())))
                     .read(in -> new AcceptKey(fromMessage(in.getAcceptKey()))),
-            command(RotateKeys.class, CommandCase.ROTATE_KEYS, FeatureLevel.BASE)
+            command(RotateKeys.class, CommandCase.ROTATE_KEYS)
                     .written((rotate, out) -> out.getRotateKeysBuilder()
                             .setKey(toMessage(rotate.key()))
                             .setOthersUntilMillis(rotate.othersUntilMillis()))

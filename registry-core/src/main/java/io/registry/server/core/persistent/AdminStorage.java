@@ -55,29 +55,29 @@ public final class AdminStorage {
             .verifiedAs((item, mark) -> "import mark of " + item);
 
     static final List<CommandKind> COMMANDS = List.of(
-            command(PutNamespace.class, CommandCase.PUT_NAMESPACE, FeatureLevel.BASE)
+            command(PutNamespace.class, CommandCase.PUT_NAMESPACE)
                     .written((put, out) -> out.getPutNamespaceBuilder().setNamespace(toMessage(put.namespace())))
                     .read(in ->
                             new PutNamespace(fromMessage(in.getPutNamespace().getNamespace()))),
-            command(CreateNamespace.class, CommandCase.CREATE_NAMESPACE, FeatureLevel.CONDITIONS)
+            command(CreateNamespace.class, CommandCase.CREATE_NAMESPACE)
                     .written((create, out) ->
                             out.getCreateNamespaceBuilder().setNamespace(toMessage(create.namespace())))
                     .read(in -> new CreateNamespace(
                             fromMessage(in.getCreateNamespace().getNamespace()))),
-            command(UpdateNamespace.class, CommandCase.UPDATE_NAMESPACE, FeatureLevel.CONDITIONS)
+            command(UpdateNamespace.class, CommandCase.UPDATE_NAMESPACE)
                     .written((update, out) ->
                             out.getUpdateNamespaceBuilder().setNamespace(toMessage(update.namespace())))
                     .read(in -> new UpdateNamespace(
                             fromMessage(in.getUpdateNamespace().getNamespace()))),
-            command(RemoveNamespace.class, CommandCase.REMOVE_NAMESPACE, FeatureLevel.BASE)
+            command(RemoveNamespace.class, CommandCase.REMOVE_NAMESPACE)
                     .written((remove, out) -> out.getRemoveNamespaceBuilder().setId(remove.id()))
                     .read(in -> new RemoveNamespace(in.getRemoveNamespace().getId())),
-            command(SetSwitch.class, CommandCase.SET_SWITCH, FeatureLevel.BASE)
+            command(SetSwitch.class, CommandCase.SET_SWITCH)
                     .written((set, out) ->
                             out.getSetSwitchBuilder().setEntry(set.entry()).setValue(set.value()))
                     .read(in -> new SetSwitch(
                             in.getSetSwitch().getEntry(), in.getSetSwitch().getValue())),
-            command(SetImportMarks.class, CommandCase.SET_IMPORT_MARKS, FeatureLevel.IMPORT_MARKS)
+            command(SetImportMarks.class, CommandCase.SET_IMPORT_MARKS)
                     .written((set, out) -> out.getSetImportMarksBuilder()
                             .addAllMarks(set.marks().stream()
                                     .map(AdminStorage::toMessage)
@@ -85,7 +85,7 @@ public final class AdminStorage {
                     .read(in -> new SetImportMarks(in.getSetImportMarks().getMarksList().stream()
                             .map(AdminStorage::fromMessage)
                             .toList())),
-            command(ClearImportMarks.class, CommandCase.CLEAR_IMPORT_MARKS, FeatureLevel.IMPORT_MARKS)
+            command(ClearImportMarks.class, CommandCase.CLEAR_IMPORT_MARKS)
                     .written((clear, out) ->
                             out.setClearImportMarks(PersistentProto.ClearImportMarks.getDefaultInstance()))
                     .read(in -> new ClearImportMarks()));

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The limit is checked on proposal, never on apply: the content of a Raft log, snapshot or backup is accepted at any
  * size.
  *
- * <p>The same dry run keeps a command without effect out of the log if it needs a {@link FeatureLevel}, so that it also
- * succeeds before an upgrade is finalized.
+ * <p>The same dry run keeps some commands out of the log if they have no effect: a repeated publication then costs no
+ * disk, and a command above the cluster's {@link FeatureLevel} succeeds.
  *
  * <p>While the node awaits a restore, it rejects every proposal, because the restore would find that write in its way.
  *
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class BoundedLog extends ForwardingLog {
 
     /**
-     * Changes nothing, at every level. Unlike a read, it also orders the answer after earlier writes whose outcome is still
+     * Changes nothing. Unlike a read, it also orders the answer after earlier writes whose outcome is still
      * unknown.
      */
     private static final PersistentCommand BARRIER =
@@ -88,7 +88,7 @@ public final class BoundedLog extends ForwardingLog {
             return log.propose(command);
         }
         PersistentStore.DryRun first = store.dryRun(command);
-        if (first.edits() || command.featureLevel() == FeatureLevel.BASE) {
+        if (first.edits() || !command.isSkippedWithoutEffect()) {
             return propose(command, first);
         }
         return log.propose(BARRIER).thenCompose(ordered -> {

@@ -9,19 +9,17 @@ import java.util.function.Function;
  * How one type of command is stored in the Raft log.
  *
  * @param field the field of the log entry that holds it
- * @param level the {@link FeatureLevel} that introduced it
  */
 record CommandKind(
         Class<?> type,
         CommandCase field,
-        int level,
         BiConsumer<PersistentCommand, PersistentProto.Entry.Builder> writer,
         Function<PersistentProto.Entry, PersistentCommand> reader) {
 
     /** Begins a description, which needs both further steps to compile. */
-    static <C extends PersistentCommand> WriterStep<C> command(Class<C> type, CommandCase field, int level) {
+    static <C extends PersistentCommand> WriterStep<C> command(Class<C> type, CommandCase field) {
         return writer -> reader ->
-                new CommandKind(type, field, level, (command, out) -> writer.accept(type.cast(command), out), reader);
+                new CommandKind(type, field, (command, out) -> writer.accept(type.cast(command), out), reader);
     }
 
     interface WriterStep<C> {

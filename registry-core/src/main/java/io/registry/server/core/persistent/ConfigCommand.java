@@ -23,19 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface ConfigCommand extends PersistentCommand {
 
+    @Override
+    default boolean isSkippedWithoutEffect() {
+        return true;
+    }
+
     /** A command that records versions in the history. */
     sealed interface Versioned extends ConfigCommand {
         WriteContext context();
-
-        @Override
-        default int levelOfValues() {
-            return FeatureLevel.neededBy(context());
-        }
     }
 
     /**
-     * Creates or replaces a configuration entry without a version: in a restore, or while a member is too old for
-     * {@link PublishConfig}.
+     * Creates or replaces a configuration entry without a version, as a restore does.
      *
      * @param replaces the expected MD5 of an existing entry; null for an unconditional write. A missing entry is always
      *     created
@@ -50,14 +49,9 @@ public sealed interface ConfigCommand extends PersistentCommand {
             }
             return editor.setConfig(key, before == null ? entry : entry.replacing(before));
         }
-
-        @Override
-        public int levelOfValues() {
-            return entry.isPlain() ? FeatureLevel.CONFIGURATION : FeatureLevel.HISTORY;
-        }
     }
 
-    /** Removes a configuration entry without a version, while a member is too old for {@link DeleteConfig}. */
+    /** Removes a configuration entry without a version. */
     record RemoveConfig(ConfigKey key) implements ConfigCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
@@ -167,11 +161,6 @@ public sealed interface ConfigCommand extends PersistentCommand {
     /** Drops versions from before a time, except the last few of each entry, and those that exceed a size. */
     record TrimHistory(long beforeMillis, long bytesMax, HistoryRules rules) implements ConfigCommand {
 
-        /** A trim as members below {@link FeatureLevel#HISTORY_SHARES} make it. */
-        public TrimHistory(long beforeMillis, long bytesMax) {
-            this(beforeMillis, bytesMax, HistoryRules.LEVEL_3);
-        }
-
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             PersistentState state = editor.state();
@@ -183,11 +172,6 @@ public sealed interface ConfigCommand extends PersistentCommand {
         @Override
         public boolean ignoresSizeLimit() {
             return true;
-        }
-
-        @Override
-        public int levelOfValues() {
-            return FeatureLevel.neededBy(rules);
         }
     }
 
@@ -221,13 +205,6 @@ public sealed interface ConfigCommand extends PersistentCommand {
         @Override
         public boolean ignoresSizeLimit() {
             return true;
-        }
-
-        @Override
-        public int levelOfValues() {
-            return version.gray() != null
-                    ? FeatureLevel.GRAY_RELEASES
-                    : version.message().isEmpty() ? FeatureLevel.HISTORY : FeatureLevel.MESSAGES_AND_PURGES;
         }
     }
 

@@ -123,7 +123,7 @@ public final class ConfigStorage {
             .loadedBy(state -> (number, digest) -> state.deletions = state.deletions.with(number, digest));
 
     static final List<CommandKind> COMMANDS = List.of(
-            command(PutConfig.class, CommandCase.PUT_CONFIG, FeatureLevel.CONFIGURATION)
+            command(PutConfig.class, CommandCase.PUT_CONFIG)
                     .written((put, out) -> {
                         var message = out.getPutConfigBuilder()
                                 .setKey(toMessage(put.key()))
@@ -139,11 +139,11 @@ public final class ConfigStorage {
                                 fromMessage(put.getEntry()),
                                 put.hasReplaces() ? put.getReplaces() : null);
                     }),
-            command(RemoveConfig.class, CommandCase.REMOVE_CONFIG, FeatureLevel.CONFIGURATION)
+            command(RemoveConfig.class, CommandCase.REMOVE_CONFIG)
                     .written((remove, out) -> out.getRemoveConfigBuilder().setKey(toMessage(remove.key())))
                     .read(in ->
                             new RemoveConfig(fromMessage(in.getRemoveConfig().getKey()))),
-            command(PublishConfig.class, CommandCase.PUBLISH_CONFIG, FeatureLevel.HISTORY)
+            command(PublishConfig.class, CommandCase.PUBLISH_CONFIG)
                     .written((publish, out) -> {
                         var message = out.getPublishConfigBuilder()
                                 .setKey(toMessage(publish.key()))
@@ -161,7 +161,7 @@ public final class ConfigStorage {
                                 publish.hasReplaces() ? publish.getReplaces() : null,
                                 fromMessage(publish.getStamp()));
                     }),
-            command(DescribeConfig.class, CommandCase.DESCRIBE_CONFIG, FeatureLevel.VERSION_1_1)
+            command(DescribeConfig.class, CommandCase.DESCRIBE_CONFIG)
                     .written((describe, out) -> {
                         var message = out.getDescribeConfigBuilder()
                                 .setKey(toMessage(describe.key()))
@@ -183,18 +183,18 @@ public final class ConfigStorage {
                                         : null,
                                 fromMessage(describe.getStamp()));
                     }),
-            command(DeleteConfig.class, CommandCase.DELETE_CONFIG, FeatureLevel.HISTORY)
+            command(DeleteConfig.class, CommandCase.DELETE_CONFIG)
                     .written((delete, out) -> out.getDeleteConfigBuilder()
                             .setKey(toMessage(delete.key()))
                             .setStamp(toMessage(delete.context())))
                     .read(ConfigStorage::readDeletion),
-            command(DeleteConfigIf.class, CommandCase.DELETE_CONFIG, FeatureLevel.CONDITIONAL_REMOVAL)
+            command(DeleteConfigIf.class, CommandCase.DELETE_CONFIG)
                     .written((delete, out) -> out.getDeleteConfigBuilder()
                             .setKey(toMessage(delete.key()))
                             .setStamp(toMessage(delete.context()))
                             .setExpectedMd5(delete.expectedMd5()))
                     .read(ConfigStorage::readDeletion),
-            command(RollBackConfig.class, CommandCase.ROLL_BACK_CONFIG, FeatureLevel.HISTORY)
+            command(RollBackConfig.class, CommandCase.ROLL_BACK_CONFIG)
                     .written((back, out) -> {
                         var message = out.getRollBackConfigBuilder()
                                 .setKey(toMessage(back.key()))
@@ -212,7 +212,7 @@ public final class ConfigStorage {
                                 back.hasExpectedMd5() ? back.getExpectedMd5() : null,
                                 fromMessage(back.getStamp()));
                     }),
-            command(RewindNamespace.class, CommandCase.REWIND_NAMESPACE, FeatureLevel.HISTORY)
+            command(RewindNamespace.class, CommandCase.REWIND_NAMESPACE)
                     .written((rewind, out) -> out.getRewindNamespaceBuilder()
                             .setNamespace(rewind.namespace())
                             .setToMillis(rewind.toMillis())
@@ -226,7 +226,7 @@ public final class ConfigStorage {
                                 rewind.getToken(),
                                 fromMessage(rewind.getStamp()));
                     }),
-            command(TrimHistory.class, CommandCase.TRIM_HISTORY, FeatureLevel.HISTORY)
+            command(TrimHistory.class, CommandCase.TRIM_HISTORY)
                     .written((trim, out) -> out.getTrimHistoryBuilder()
                             .setBeforeMillis(trim.beforeMillis())
                             .setBytesMax(trim.bytesMax())
@@ -235,17 +235,17 @@ public final class ConfigStorage {
                         var trim = in.getTrimHistory();
                         return new TrimHistory(trim.getBeforeMillis(), trim.getBytesMax(), rules(trim.getRules()));
                     }),
-            command(PurgeHistory.class, CommandCase.PURGE_HISTORY, FeatureLevel.MESSAGES_AND_PURGES)
+            command(PurgeHistory.class, CommandCase.PURGE_HISTORY)
                     .written((purge, out) -> out.getPurgeHistoryBuilder()
                             .setKey(toMessage(purge.key()))
                             .setWriteId(purge.writeId()))
                     .read(in -> new PurgeHistory(
                             fromMessage(in.getPurgeHistory().getKey()),
                             in.getPurgeHistory().getWriteId())),
-            command(RestoreVersion.class, CommandCase.RESTORE_VERSION, FeatureLevel.HISTORY)
+            command(RestoreVersion.class, CommandCase.RESTORE_VERSION)
                     .written((restore, out) -> out.setRestoreVersion(toMessage(restore.version())))
                     .read(in -> new RestoreVersion(fromMessage(in.getRestoreVersion()))),
-            command(PublishGray.class, CommandCase.PUBLISH_GRAY, FeatureLevel.GRAY_RELEASES)
+            command(PublishGray.class, CommandCase.PUBLISH_GRAY)
                     .written((publish, out) -> {
                         var message = out.getPublishGrayBuilder()
                                 .setKey(toMessage(publish.key()))
@@ -271,7 +271,7 @@ public final class ConfigStorage {
                                 publish.hasReplaces() ? publish.getReplaces() : null,
                                 fromMessage(publish.getStamp()));
                     }),
-            command(StopGray.class, CommandCase.STOP_GRAY, FeatureLevel.GRAY_RELEASES)
+            command(StopGray.class, CommandCase.STOP_GRAY)
                     .written((stop, out) -> {
                         var message = out.getStopGrayBuilder()
                                 .setKey(toMessage(stop.key()))
@@ -289,7 +289,7 @@ public final class ConfigStorage {
                                 stop.hasGrayMd5() ? stop.getGrayMd5() : null,
                                 fromMessage(stop.getStamp()));
                     }),
-            command(PromoteGray.class, CommandCase.PROMOTE_GRAY, FeatureLevel.GRAY_RELEASES)
+            command(PromoteGray.class, CommandCase.PROMOTE_GRAY)
                     .written((promote, out) -> {
                         var message = out.getPromoteGrayBuilder()
                                 .setKey(toMessage(promote.key()))
@@ -309,7 +309,7 @@ public final class ConfigStorage {
                                 promote.hasPlainMd5() ? promote.getPlainMd5() : null,
                                 fromMessage(promote.getStamp()));
                     }),
-            command(RestoreGray.class, CommandCase.RESTORE_GRAY, FeatureLevel.GRAY_RELEASES)
+            command(RestoreGray.class, CommandCase.RESTORE_GRAY)
                     .written((restore, out) -> out.setRestoreGray(toMessage(restore.key(), restore.release())))
                     .read(in -> new RestoreGray(
                             fromMessage(in.getRestoreGray().getKey()), fromMessage(in.getRestoreGray()))));
@@ -320,12 +320,8 @@ public final class ConfigStorage {
 
     private static final List<GrayRule.Kind> GRAY_KINDS =
             List.of(GrayRule.Kind.ADDRESSES, GrayRule.Kind.LABELS, GrayRule.Kind.PERCENT);
-    private static final List<HistoryRules> RULES = List.of(
-            HistoryRules.LEVEL_3,
-            HistoryRules.LEVEL_5,
-            HistoryRules.LEVEL_12,
-            HistoryRules.LEVEL_13,
-            HistoryRules.LEVEL_14);
+    private static final List<HistoryRules> RULES =
+            List.of(HistoryRules.LEVEL_3, HistoryRules.LEVEL_5, HistoryRules.LEVEL_12, HistoryRules.LEVEL_13);
 
     private ConfigStorage() {}
 

@@ -55,14 +55,14 @@ public final class NamingStorage {
             .verifiedBy((key, service) -> "service " + key.groupedName(), ServiceRestore::missing);
 
     static final List<CommandKind> COMMANDS = List.of(
-            command(PutInstance.class, CommandCase.PUT_INSTANCE, FeatureLevel.BASE)
+            command(PutInstance.class, CommandCase.PUT_INSTANCE)
                     .written((put, out) -> out.getPutInstanceBuilder()
                             .setService(toMessage(put.service()))
                             .setInstance(toMessage(put.instance())))
                     .read(in -> new PutInstance(
                             fromMessage(in.getPutInstance().getService()),
                             fromMessage(in.getPutInstance().getInstance()))),
-            command(RemoveInstance.class, CommandCase.REMOVE_INSTANCE, FeatureLevel.BASE)
+            command(RemoveInstance.class, CommandCase.REMOVE_INSTANCE)
                     .written((remove, out) -> out.getRemoveInstanceBuilder()
                             .setService(toMessage(remove.service()))
                             .setIp(remove.ip())
@@ -71,7 +71,7 @@ public final class NamingStorage {
                         var remove = in.getRemoveInstance();
                         return new RemoveInstance(fromMessage(remove.getService()), remove.getIp(), remove.getPort());
                     }),
-            command(SetHealth.class, CommandCase.SET_HEALTH, FeatureLevel.BASE)
+            command(SetHealth.class, CommandCase.SET_HEALTH)
                     .written((set, out) -> out.getSetHealthBuilder()
                             .setService(toMessage(set.service()))
                             .setIp(set.ip())
@@ -82,32 +82,32 @@ public final class NamingStorage {
                         return new SetHealth(
                                 fromMessage(set.getService()), set.getIp(), set.getPort(), set.getHealthy());
                     }),
-            command(PutService.class, CommandCase.PUT_SERVICE, FeatureLevel.BASE)
+            command(PutService.class, CommandCase.PUT_SERVICE)
                     .written((put, out) -> out.getPutServiceBuilder()
                             .setService(toMessage(put.service()))
                             .setMetadata(toMessage(put.metadata())))
                     .read(in -> new PutService(
                             fromMessage(in.getPutService().getService()),
                             fromMessage(in.getPutService().getMetadata()))),
-            command(CreateService.class, CommandCase.CREATE_SERVICE, FeatureLevel.CONDITIONS)
+            command(CreateService.class, CommandCase.CREATE_SERVICE)
                     .written((create, out) -> out.getCreateServiceBuilder()
                             .setService(toMessage(create.service()))
                             .setMetadata(toMessage(create.metadata())))
                     .read(in -> new CreateService(
                             fromMessage(in.getCreateService().getService()),
                             fromMessage(in.getCreateService().getMetadata()))),
-            command(UpdateService.class, CommandCase.UPDATE_SERVICE, FeatureLevel.CONDITIONS)
+            command(UpdateService.class, CommandCase.UPDATE_SERVICE)
                     .written((update, out) -> out.getUpdateServiceBuilder()
                             .setService(toMessage(update.service()))
                             .setMetadata(toMessage(update.metadata())))
                     .read(in -> new UpdateService(
                             fromMessage(in.getUpdateService().getService()),
                             fromMessage(in.getUpdateService().getMetadata()))),
-            command(RemoveService.class, CommandCase.REMOVE_SERVICE, FeatureLevel.BASE)
+            command(RemoveService.class, CommandCase.REMOVE_SERVICE)
                     .written((remove, out) -> out.getRemoveServiceBuilder().setService(toMessage(remove.service())))
                     .read(in ->
                             new RemoveService(fromMessage(in.getRemoveService().getService()))),
-            command(PutCluster.class, CommandCase.PUT_CLUSTER, FeatureLevel.BASE)
+            command(PutCluster.class, CommandCase.PUT_CLUSTER)
                     .written((put, out) -> out.getPutClusterBuilder()
                             .setService(toMessage(put.service()))
                             .setEphemeral(put.ephemeral())
@@ -121,7 +121,7 @@ public final class NamingStorage {
                                 put.getCluster(),
                                 fromMessage(put.getConfig()));
                     }),
-            command(PutOverride.class, CommandCase.PUT_OVERRIDE, FeatureLevel.BASE)
+            command(PutOverride.class, CommandCase.PUT_OVERRIDE)
                     .written((put, out) -> out.getPutOverrideBuilder()
                             .setService(toMessage(put.service()))
                             .setTarget(toMessage(put.target()))
@@ -133,7 +133,7 @@ public final class NamingStorage {
                                 fromMessage(put.getTarget()),
                                 fromMessage(put.getOverride()));
                     }),
-            command(PatchOverride.class, CommandCase.PATCH_OVERRIDE, FeatureLevel.BASE)
+            command(PatchOverride.class, CommandCase.PATCH_OVERRIDE)
                     .written((patch, out) -> out.getPatchOverrideBuilder()
                             .setService(toMessage(patch.service()))
                             .setTarget(toMessage(patch.target()))
@@ -147,7 +147,7 @@ public final class NamingStorage {
                                 fromMessage(patch.getPatch()),
                                 patch.getAtMillis());
                     }),
-            command(MergeMetadata.class, CommandCase.MERGE_METADATA, FeatureLevel.BASE)
+            command(MergeMetadata.class, CommandCase.MERGE_METADATA)
                     .written((merge, out) -> out.getMergeMetadataBuilder()
                             .setService(toMessage(merge.service()))
                             .addAllInstances(merge.instances().stream()
@@ -167,7 +167,7 @@ public final class NamingStorage {
                                 merge.getRemove(),
                                 merge.getAtMillis());
                     }),
-            command(DropOverrides.class, CommandCase.DROP_OVERRIDES, FeatureLevel.BASE)
+            command(DropOverrides.class, CommandCase.DROP_OVERRIDES)
                     .written((drop, out) -> out.getDropOverridesBuilder()
                             .setService(toMessage(drop.service()))
                             .addAllTargets(drop.targets().stream()
@@ -178,7 +178,7 @@ public final class NamingStorage {
                             in.getDropOverrides().getTargetsList().stream()
                                     .map(NamingStorage::fromMessage)
                                     .toList())),
-            command(EndOverrides.class, CommandCase.END_OVERRIDES, FeatureLevel.BASE)
+            command(EndOverrides.class, CommandCase.END_OVERRIDES)
                     .written((end, out) -> out.getEndOverridesBuilder()
                             .setService(toMessage(end.service()))
                             .addAllEnded(end.ended().stream()

@@ -6,7 +6,7 @@ package io.registry.server.core.persistent;
  *
  * <p>To add a command, declare its record in the interface of its subject, its message in {@code persistent.proto}, and its
  * {@link CommandKind} in the subject's storage class, such as {@link TrafficStorage}. Tests then require a golden sample.
- * Older members halt at an unknown command, so a new one needs a {@link FeatureLevel} that no release supports yet.
+ * Members halt at an unknown command, so a new one overrides {@link #featureLevel} with a level that no release has.
  */
 public sealed interface PersistentCommand
         permits AccountCommand, AdminCommand, ConfigCommand, NamingCommand, TrafficCommand {
@@ -22,13 +22,13 @@ public sealed interface PersistentCommand
         return false;
     }
 
-    /** Returns the {@link FeatureLevel} that members need to apply this command. */
-    default int featureLevel() {
-        return Math.max(CommandCodec.kindOf(this).level(), levelOfValues());
+    /** Returns whether {@link BoundedLog} proposes its barrier in place of this command if that would change nothing. */
+    default boolean isSkippedWithoutEffect() {
+        return featureLevel() > FeatureLevel.BASELINE;
     }
 
-    /** Returns the level that its values need. Override this if a field was introduced later than the command. */
-    default int levelOfValues() {
-        return FeatureLevel.BASE;
+    /** Returns the {@link FeatureLevel} that members need to apply this command with its values. */
+    default int featureLevel() {
+        return FeatureLevel.BASELINE;
     }
 }

@@ -1,6 +1,5 @@
 package io.registry.server.core.persistent;
 
-import io.registry.server.core.model.config.HistoryRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -52,31 +51,8 @@ public interface PersistentLog extends AutoCloseable {
     /** Returns how old the state that readers see may be. Thread-safe. */
     Staleness staleness();
 
-    /** Returns the {@link FeatureLevel} up to which commands may be proposed now. Thread-safe. */
+    /** Returns the {@link FeatureLevel} that the cluster has committed, as far as this member knows. Thread-safe. */
     int featureLevel();
-
-    /** Returns the latest rules that all members know. */
-    default HistoryRules historyRules() {
-        int level = featureLevel();
-        if (level >= FeatureLevel.VERSION_2_0) {
-            return HistoryRules.LEVEL_14;
-        }
-        if (level >= FeatureLevel.VERSION_1_6) {
-            return HistoryRules.LEVEL_13;
-        }
-        if (level >= FeatureLevel.HISTORY_KINDS) {
-            return HistoryRules.LEVEL_12;
-        }
-        return level >= FeatureLevel.HISTORY_SHARES ? HistoryRules.LEVEL_5 : HistoryRules.LEVEL_3;
-    }
-
-    /**
-     * Proposes a conditional command. While the cluster is below its level, proposes one that writes without the condition;
-     * the caller has checked that in {@link #whenCurrent}, so only a concurrent write can go unnoticed.
-     */
-    default CompletionStage<CommandResult> proposeOr(PersistentCommand conditional, PersistentCommand unconditional) {
-        return propose(conditional.featureLevel() <= featureLevel() ? conditional : unconditional);
-    }
 
     /** Returns the size in memory beyond which the state may not grow. */
     default long stateBytesMax() {

@@ -255,12 +255,12 @@ public record PersistentState(
      */
     public boolean isLost(ConfigKey key) {
         return !configuration.containsKey(key)
-                && (keepsTombstones() || !FeatureLevel.isStored(this))
+                && (isVersion2() || !FeatureLevel.isStored(this))
                 && !deletions.contains(key);
     }
 
-    /** Members of 1.7.0 cannot read tombstones. This condition goes in the release after 2.0.0, but for old logs. */
-    boolean keepsTombstones() {
+    /** Whether commands apply as they do from 2.0.0 on. Members of 1.7.0, and their logs, lack those rules. */
+    boolean isVersion2() {
         return FeatureLevel.of(this) >= FeatureLevel.VERSION_2_0;
     }
 

@@ -174,7 +174,7 @@ final class StateEditor {
                                 ? ownTime ? newest.changedMillis() : newest.atMillis()
                                 : state.history().marks().forgotten().getOrDefault(key.namespace(), 0L));
         ConfigEntry after = content == null ? null : content.written(before, at, context.writeId());
-        if (after != null && context.rules().isAtLeast(HistoryRules.LEVEL_14)) {
+        if (after != null && state.isVersion2()) {
             for (GrayRelease release : state.gray().of(key).all()) {
                 if (release.entry().createdMillis() > at) {
                     setGray(key, state.gray().of(key).with(release.begunAt(at)));
@@ -198,7 +198,7 @@ final class StateEditor {
     }
 
     private void addTombstone(ConfigKey key) {
-        if (state.keepsTombstones()) {
+        if (state.isVersion2()) {
             state = state.with(copy -> copy.deletions = copy.deletions.plus(key));
         }
     }

@@ -12,16 +12,16 @@ import io.registry.server.core.model.naming.Zone;
  */
 public sealed interface TrafficCommand extends PersistentCommand {
 
+    @Override
+    default boolean isSkippedWithoutEffect() {
+        return true;
+    }
+
     /** Creates or replaces a drain. */
     record PutDrain(Drain drain) implements TrafficCommand {
         @Override
         public PersistentChange applyTo(StateEditor editor) {
             return editor.set(TrafficStorage.DRAINS, drain.id(), drain);
-        }
-
-        @Override
-        public int levelOfValues() {
-            return drain.isOfArea() ? FeatureLevel.TRAFFIC : FeatureLevel.CONFIGURATION;
         }
     }
 

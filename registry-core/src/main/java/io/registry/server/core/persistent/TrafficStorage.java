@@ -70,27 +70,27 @@ public final class TrafficStorage {
             .verifiedAs((scope, rule) -> "traffic rule of " + (Traffic.isDefault(scope) ? scope.namespace() : scope));
 
     static final List<CommandKind> COMMANDS = List.of(
-            command(PutDrain.class, CommandCase.PUT_DRAIN, FeatureLevel.CONFIGURATION)
+            command(PutDrain.class, CommandCase.PUT_DRAIN)
                     .written((put, out) -> out.getPutDrainBuilder().setDrain(toMessage(put.drain())))
                     .read(in -> new PutDrain(fromMessage(in.getPutDrain().getDrain()))),
-            command(RemoveDrain.class, CommandCase.REMOVE_DRAIN, FeatureLevel.CONFIGURATION)
+            command(RemoveDrain.class, CommandCase.REMOVE_DRAIN)
                     .written((remove, out) -> out.getRemoveDrainBuilder().setId(remove.id()))
                     .read(in -> new RemoveDrain(in.getRemoveDrain().getId())),
-            command(ExpireDrains.class, CommandCase.EXPIRE_DRAINS, FeatureLevel.CONFIGURATION)
+            command(ExpireDrains.class, CommandCase.EXPIRE_DRAINS)
                     .written((expire, out) -> out.getExpireDrainsBuilder().setAtMillis(expire.atMillis()))
                     .read(in -> new ExpireDrains(in.getExpireDrains().getAtMillis())),
-            command(PutZone.class, CommandCase.PUT_ZONE, FeatureLevel.TRAFFIC)
+            command(PutZone.class, CommandCase.PUT_ZONE)
                     .written((put, out) -> out.setPutZone(toMessage(put.zone())))
                     .read(in -> new PutZone(fromMessage(in.getPutZone()))),
-            command(RemoveZone.class, CommandCase.REMOVE_ZONE, FeatureLevel.TRAFFIC)
+            command(RemoveZone.class, CommandCase.REMOVE_ZONE)
                     .written((remove, out) -> out.getRemoveZoneBuilder().setName(remove.name()))
                     .read(in -> new RemoveZone(in.getRemoveZone().getName())),
-            command(PutTrafficRule.class, CommandCase.PUT_TRAFFIC_RULE, FeatureLevel.TRAFFIC)
+            command(PutTrafficRule.class, CommandCase.PUT_TRAFFIC_RULE)
                     .written((put, out) -> out.setPutTrafficRule(toMessage(put.scope(), put.rule())))
                     .read(in -> new PutTrafficRule(
                             NamingStorage.fromMessage(in.getPutTrafficRule().getScope()),
                             fromMessage(in.getPutTrafficRule()))),
-            command(RemoveTrafficRule.class, CommandCase.REMOVE_TRAFFIC_RULE, FeatureLevel.TRAFFIC)
+            command(RemoveTrafficRule.class, CommandCase.REMOVE_TRAFFIC_RULE)
                     .written((remove, out) ->
                             out.getRemoveTrafficRuleBuilder().setScope(NamingStorage.toMessage(remove.scope())))
                     .read(in -> new RemoveTrafficRule(

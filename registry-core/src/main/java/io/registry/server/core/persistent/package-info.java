@@ -17,8 +17,8 @@
  *   <li>Add samples to {@code PersistentFormatTest}, which fails without them.
  * </ol>
  *
- * <p>Each new command needs a {@code FeatureLevel} that no release has had. Calls that the previous release accepted
- * must keep working until the upgrade is finalized; see {@link PersistentLog#proposeOr}.
+ * <p>Each new command needs a {@link FeatureLevel} that no release has had. Calls that the previous release accepted
+ * must keep working until the upgrade is finalized.
  */
 @NullMarked
 package io.registry.server.core.persistent;

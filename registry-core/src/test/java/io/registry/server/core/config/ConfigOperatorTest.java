@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.core.FakeLog;
 import io.registry.server.core.ManualTime;
 import io.registry.server.core.UnkeptLog;
 import io.registry.server.core.event.Origin;
@@ -14,7 +13,6 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
-import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
@@ -31,12 +29,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigOperatorTest {
 
@@ -155,39 +151,12 @@ class ConfigOperatorTest {
     }
 
     @Test
-    void whileAMemberIsTooOldWritesAreOnesThatItKnows() {
-        ConfigOperator mixed = operator(new LevelLog(FeatureLevel.CONDITIONS));
+    void aRemovalCompares() {
+        publish(text("one"), "");
 
-        await(mixed.publish(ALICE, KEY, new ConfigOperator.Draft("a: 1", "yaml", "", "shop", "", List.of()), ""));
-        await(mixed.publish(ALICE, KEY, text("a: 2"), entry().md5()));
-
-        assertThat(List.of(entry().text(), entry().type(), entry().application()))
-                .containsExactly("a: 2", "yaml", "shop");
-        assertThatThrownBy(() -> await(mixed.publish(ALICE, KEY, text("a: 3"), "other")))
+        assertThatThrownBy(() -> await(configuration.remove(ALICE, KEY, "other", "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        assertThatThrownBy(() -> await(
-                        mixed.publish(ALICE, KEY, new ConfigOperator.Draft("a: 3", null, "", null, "about", null), "")))
-                .hasMessageContaining("level 3");
-        await(mixed.remove(ALICE, KEY));
-        // So a snapshot has no record that the older member does not know.
-        assertThat(store.state()).isEqualTo(PersistentState.EMPTY);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            ints = {
-                FeatureLevel.CONDITIONS,
-                FeatureLevel.HISTORY,
-                FeatureLevel.CONDITIONAL_REMOVAL,
-                FeatureLevel.HISTORY_SHARES
-            })
-    void aRemovalComparesAtEveryLevel(int level) {
-        ConfigOperator member = operator(new LevelLog(level));
-        await(member.publish(ALICE, KEY, text("one"), ""));
-
-        assertThatThrownBy(() -> await(member.remove(ALICE, KEY, "other", "")))
-                .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(member.remove(ALICE, KEY, entry().md5(), ""));
+        await(configuration.remove(ALICE, KEY, entry().md5(), ""));
 
         assertThat(configuration.get(KEY)).isNull();
     }
@@ -200,40 +169,6 @@ class ConfigOperatorTest {
 
         assertThat(store.apply(removal).result()).isEqualTo(CommandResult.CONFLICT);
         assertThat(entry().text()).isEqualTo("two");
-    }
-
-    @Test
-    void aMemberThatHasYetToLearnOfTheLevelKeepsVersions() {
-        await(operator(new LevelLog(FeatureLevel.HISTORY)).publish(ALICE, KEY, text("one"), ""));
-        await(operator(new LevelLog(FeatureLevel.HISTORY)).remove(ALICE, KEY));
-
-        assertThat(history.versions(KEY))
-                .extracting(ConfigVersion::change)
-                .containsExactly(ConfigVersion.Change.DELETED, ConfigVersion.Change.CREATED);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"4, LEVEL_3", "5, LEVEL_5", "11, LEVEL_5", "12, LEVEL_12", "13, LEVEL_13", "14, LEVEL_14"})
-    void aWriteHasTheLatestRulesThatAllMembersKnow(int level, HistoryRules rules) {
-        ConfigOperator member = operator(new LevelLog(level));
-        await(member.publish(ALICE, KEY, text("one"), ""));
-
-        assertThat(member.history().context(ALICE).rules()).isEqualTo(rules);
-    }
-
-    @Test
-    void belowTheLevelOfSharesEveryChangeKeepsItsVersion() {
-        ConfigOperator mixed = operator(new LevelLog(FeatureLevel.CONDITIONAL_REMOVAL));
-        await(mixed.publish(ALICE, KEY, text("one"), ""));
-        long then = time.wallMillis();
-        time.advance(Duration.ofSeconds(1));
-
-        await(mixed.publish(ALICE, KEY, new ConfigOperator.Draft("two", null, "", null, "about", null), ""));
-        await(mixed.history().rewind(ALICE, "", then, null, false));
-        await(mixed.history().rollBack(ALICE, KEY, 3, null, ""));
-        await(mixed.remove(ALICE, KEY, entry().md5(), ""));
-
-        assertThat(history.versions(KEY)).hasSize(5);
     }
 
     @Test
@@ -298,9 +233,10 @@ class ConfigOperatorTest {
     }
 
     private ConfigOperator member(int level, int versions, long aheadMillis) {
+        store.apply(FeatureLevel.commit(level));
         return new ConfigOperator(
                 store,
-                new LevelLog(level),
+                log,
                 () -> time.wallMillis() + aheadMillis,
                 () -> ++lastId,
                 () -> true,
@@ -324,40 +260,6 @@ class ConfigOperatorTest {
                 new ConfigOperator.Limits(2 << 20, 10, new HistoryOperator.Limits(30, Duration.ofHours(1), 1 << 20)),
                 ConfigOperator.TextCheck.NONE,
                 null);
-    }
-
-    /** The log of a member that knows the committed level only once it has caught up. */
-    private final class LevelLog implements FakeLog {
-        private final int committed;
-        private int known = FeatureLevel.CONDITIONS;
-
-        LevelLog(int committed) {
-            this.committed = committed;
-        }
-
-        @Override
-        public CompletionStage<CommandResult> propose(PersistentCommand command) {
-            if (command.featureLevel() > committed) {
-                throw new RegistryException(ErrorCode.NOT_READY, "needs level " + command.featureLevel());
-            }
-            return log.propose(command);
-        }
-
-        @Override
-        public <T extends @Nullable Object> CompletionStage<T> whenCurrent(Supplier<CompletionStage<T>> step) {
-            known = committed;
-            return step.get();
-        }
-
-        @Override
-        public int featureLevel() {
-            return known;
-        }
-
-        @Override
-        public boolean leads() {
-            return false;
-        }
     }
 
     private static ConfigOperator.Draft text(String text) {

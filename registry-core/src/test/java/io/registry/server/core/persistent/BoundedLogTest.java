@@ -194,9 +194,8 @@ class BoundedLogTest {
     }
 
     @Test
-    void aCommandWithoutEffectDoesNotUseItsFeatureLevel() {
+    void aCommandWithoutEffectStaysOutOfTheLog() {
         log.propose(publish("same", null));
-        log.propose(new AdminCommand.CreateNamespace(new Namespace("dev", "", "")));
         PersistentState before = store.state();
         log.become(LateLog.Manner.WAITING);
 
@@ -211,15 +210,11 @@ class BoundedLogTest {
                         CommandResult.ABSENT,
                         new ConfigCommand.DeleteConfig(new ConfigKey("", "G", "none"), CONTEXT),
                         CommandResult.ABSENT,
-                        new AdminCommand.CreateNamespace(new Namespace("dev", "", "")),
-                        CommandResult.CONFLICT,
                         new TrafficCommand.RemoveDrain("none"),
                         CommandResult.ABSENT)
                 .forEach((command, result) -> {
                     var answer = bounded.propose(command);
-                    assertThat(log.waiting())
-                            .extracting(PersistentCommand::featureLevel)
-                            .containsExactly(FeatureLevel.BASE);
+                    assertThat(log.waiting()).singleElement().isInstanceOf(NamingCommand.DropOverrides.class);
                     log.commit(0);
                     assertThat(answer).as("%s", command).isCompletedWithValue(result);
                 });

@@ -234,7 +234,7 @@ class ConfigHistoryTest {
         int versions = store.state().history().size();
         long counted = store.state().history().bytes();
         long with = usedHeap();
-        store.apply(new ConfigCommand.TrimHistory(0, 0));
+        store.apply(new ConfigCommand.TrimHistory(0, 0, HistoryRules.LEVEL_3));
         long measured = with - usedHeap();
 
         System.out.println("versions=" + versions + " heap=" + (with >> 20) + "MB bytes per version: counted="

@@ -41,7 +41,7 @@ class DeletedEntriesTest {
 
     private static final long MEMORY = 600_000;
     private static final String OWN = "G";
-    private static final HistoryRules LATEST = HistoryRules.LEVEL_14;
+    private static final HistoryRules LATEST = HistoryRules.CURRENT;
 
     /** What a version counts beside its text, rounded up. */
     private static final int OVERHEAD = 1_000;

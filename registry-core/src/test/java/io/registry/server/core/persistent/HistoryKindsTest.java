@@ -37,7 +37,7 @@ class HistoryKindsTest {
 
     private static final long BOUND = 500_000;
     private static final String OWN = "G";
-    private static final HistoryRules LATEST = HistoryRules.LEVEL_14;
+    private static final HistoryRules LATEST = HistoryRules.CURRENT;
 
     private final PersistentStore store = new PersistentStore();
     private HistoryRules rules = LATEST;

@@ -119,7 +119,7 @@ class PersistentFormatTest {
             new ConfigCommand.DescribeConfig(CONFIG, "", List.of(), CONTEXT),
             new ConfigCommand.RollBackConfig(CONFIG, 27, "", CONTEXT),
             new ConfigCommand.RewindNamespace("dev", 28, "token", CONTEXT),
-            new ConfigCommand.TrimHistory(29, 30),
+            new ConfigCommand.TrimHistory(29, 30, HistoryRules.LEVEL_3),
             new ConfigCommand.RestoreVersion(new ConfigVersion(
                     31,
                     CONFIG,
@@ -183,49 +183,10 @@ class PersistentFormatTest {
 
     @Test
     void everyCommandKeepsItsLevel() {
-        List<String> byLevel = List.of(
-                "BindRole DropOverrides EndOverrides FoundAccess Grant MergeMetadata PatchOverride PutCluster"
-                        + " PutInstance PutNamespace PutOverride PutService PutUser RemoveInstance RemoveNamespace"
-                        + " RemoveService RemoveUser Revoke RotateKeys SetHealth SetSwitch UnbindRole",
-                "ExpireDrains PutConfig PutDrain RemoveConfig RemoveDrain",
-                "CreateNamespace CreateService UpdateNamespace UpdateService",
-                "DeleteConfig PublishConfig RestoreVersion RewindNamespace RollBackConfig TrimHistory",
-                "DeleteConfigIf",
-                "",
-                "ClearImportMarks SetImportMarks",
-                "PurgeHistory",
-                "CreateToken DefineRole DeleteRole DeleteUser DemoteUser PutExternalUser RecordTokenUse RevokeToken",
-                "PromoteGray PublishGray RestoreGray StopGray",
-                "PutTrafficRule PutZone RemoveTrafficRule RemoveZone",
-                "DescribeConfig RevokeJwts",
-                "",
-                "",
-                "AcceptKey");
-
-        assertThat(samples())
-                .allSatisfy(command -> assertThat(
-                                byLevel.get(command.featureLevel()).split(" "))
-                        .as("commands of level %s", command.featureLevel())
-                        .contains(command.getClass().getSimpleName()));
-    }
-
-    @Test
-    void valuesThatCameLaterRaiseTheLevelOfTheirCommand() {
-        var described = new ConfigEntry("a", "b", "yaml", "", "", 1, 2, 3, "about", List.of(), 3);
-        var gray = new ConfigVersion(1, CONFIG, ConfigVersion.Change.CREATED, described, "", "", 2, "", CANARY);
-        var explained = new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why");
-
-        assertThat(List.of(
-                        new ConfigCommand.PutConfig(CONFIG, described, null),
-                        new ConfigCommand.DeleteConfigIf(CONFIG, "b", explained),
-                        new ConfigCommand.RestoreVersion(gray),
-                        new AccountCommand.CreateToken(new ApiToken("a", "b", "c", "d", true, 1, 2, 3, "e")),
-                        new AccountCommand.PutExternalUser(
-                                "a", "b", new Account.External("c", "d", List.of(), List.of("e"), 0)),
-                        new AccountCommand.PutExternalUser(
-                                "a", "b", new Account.External("c", "d", List.of(), List.of(), 1))))
-                .extracting(PersistentCommand::featureLevel)
-                .containsExactly(3, 7, 9, 11, 11, 11);
+        assertThat(samples().filter(command -> command.featureLevel() != FeatureLevel.BASELINE))
+                .allMatch(command -> command.featureLevel() == FeatureLevel.VERSION_2_0)
+                .map(command -> command.getClass().getSimpleName())
+                .containsExactlyInAnyOrder("AcceptKey");
     }
 
     @Test
@@ -276,7 +237,7 @@ class PersistentFormatTest {
     @Test
     void aTombstoneKeepsItsBytesAndNeedsItsLevel() throws IOException {
         PersistentStore store = new PersistentStore();
-        store.apply(FeatureLevel.commit(FeatureLevel.VERSION_1_6));
+        store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
         store.apply(TOMBSTONE.get(1));
         assertThat(ConfigStorage.TOMBSTONES.records(store.state())).isEmpty();
 
@@ -301,7 +262,7 @@ class PersistentFormatTest {
     }
 
     @Test
-    void theRulesOfLevelFiveKeepTheirBytesAndNeedTheirLevel() throws IOException {
+    void theRulesOfLevelFiveKeepTheirBytes() throws IOException {
         WriteContext context = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, HistoryRules.LEVEL_5);
         for (PersistentCommand command : List.of(
                 new ConfigCommand.DeleteConfig(CONFIG, context),
@@ -311,19 +272,11 @@ class PersistentFormatTest {
 
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         }
-        RandomCommands random = new RandomCommands(5);
-        for (int i = 0; i < 1_000; i++) {
-            PersistentCommand command = random.next();
-            assertThat(command.featureLevel() == FeatureLevel.HISTORY_SHARES)
-                    .as("%s", command)
-                    .isEqualTo(command.toString().contains("rules=LEVEL_5")
-                            && command.featureLevel() < FeatureLevel.MESSAGES_AND_PURGES);
-        }
     }
 
     @ParameterizedTest
-    @CsvSource({"12, LEVEL_12", "13, LEVEL_13", "14, LEVEL_14"})
-    void laterRulesKeepTheirBytesAndNeedTheirLevelAlsoWithAMessage(int level, HistoryRules rules) throws IOException {
+    @CsvSource({"12, LEVEL_12", "13, LEVEL_13"})
+    void laterRulesKeepTheirBytes(int level, HistoryRules rules) throws IOException {
         WriteContext context = new WriteContext("alice", "127.0.1.3", 23, -24, 25, 26_000, rules, "why");
         for (PersistentCommand command : List.of(
                 new ConfigCommand.DeleteConfig(CONFIG, context), new ConfigCommand.TrimHistory(29, 30, rules))) {
@@ -332,18 +285,10 @@ class PersistentFormatTest {
 
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         }
-        RandomCommands random = new RandomCommands(level);
-        for (int i = 0; i < 1_000; i++) {
-            PersistentCommand command = random.next();
-            assertThat(command.featureLevel() == level)
-                    .as("%s", command)
-                    .isEqualTo(command.toString().contains("rules=" + rules)
-                            || level == FeatureLevel.VERSION_2_0 && command instanceof AccountCommand.AcceptKey);
-        }
     }
 
     @Test
-    void aMessageKeepsItsBytesAndItsSizeAndNeedsItsLevel() throws IOException {
+    void aMessageKeepsItsBytesAndItsSize() throws IOException {
         var delete = new ConfigCommand.DeleteConfig(
                 CONFIG, new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_5, "why"));
         PersistentStore store = new PersistentStore();
@@ -357,7 +302,6 @@ class PersistentFormatTest {
                     "command." + command.getClass().getSimpleName() + ".level7", CommandCodec.encode(command));
 
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
-            assertThat(command.featureLevel()).isEqualTo(7);
         }
         assertThat(ConfigBytes.version(restore.version())).isEqualTo(1040);
     }
@@ -394,7 +338,7 @@ class PersistentFormatTest {
     }
 
     @Test
-    void tokensRolesAndExternalUsersKeepTheirBytesAndNeedTheirLevel() throws IOException {
+    void tokensRolesAndExternalUsersKeepTheirBytes() throws IOException {
         PersistentStore store = new PersistentStore();
         ACCOUNTS.forEach(store::apply);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -403,11 +347,10 @@ class PersistentFormatTest {
         byte[] bytes = Golden.verified("snapshot.accounts", out.toByteArray());
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
-        assertThat(ACCOUNTS).extracting(PersistentCommand::featureLevel).containsOnly(8);
     }
 
     @Test
-    void grayReleasesKeepTheirBytesTheirSizeAndNeedTheirLevel() throws IOException {
+    void grayReleasesKeepTheirBytesAndTheirSize() throws IOException {
         PersistentStore store = new PersistentStore();
         GRAY.forEach(store::apply);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -417,21 +360,19 @@ class PersistentFormatTest {
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
         assertThat(store.state().history().bytes()).isEqualTo(3788);
-        assertThat(GRAY).extracting(PersistentCommand::featureLevel).containsOnly(9);
     }
 
     @Test
-    void theDrainOfAnAreaKeepsItsBytesAndNeedsItsLevel() throws IOException {
+    void theDrainOfAnAreaKeepsItsBytes() throws IOException {
         var drain = new TrafficCommand.PutDrain(new Drain("d", List.of(), 1, "127.0.1.0/24", "east"));
 
         byte[] bytes = Golden.verified("command.PutDrain.level10", CommandCodec.encode(drain));
 
         assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(drain);
-        assertThat(drain.featureLevel()).isEqualTo(10);
     }
 
     @Test
-    void importMarksKeepTheirBytesAndNeedTheirLevel() throws IOException {
+    void importMarksKeepTheirBytes() throws IOException {
         PersistentStore store = new PersistentStore();
         store.apply(MARK);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -440,13 +381,10 @@ class PersistentFormatTest {
         byte[] bytes = Golden.verified("snapshot.importMarks", out.toByteArray());
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
-        assertThat(List.of(MARK, new AdminCommand.ClearImportMarks()))
-                .extracting(PersistentCommand::featureLevel)
-                .containsOnly(6);
     }
 
     @Test
-    void zonesAndRulesKeepTheirBytesAndNeedTheirLevel() throws IOException {
+    void zonesAndRulesKeepTheirBytes() throws IOException {
         PersistentStore store = new PersistentStore();
         TRAFFIC.forEach(store::apply);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -455,6 +393,5 @@ class PersistentFormatTest {
         byte[] bytes = Golden.verified("snapshot.traffic", out.toByteArray());
 
         assertThat(StateCodec.read(new ByteArrayInputStream(bytes))).isEqualTo(store.state());
-        assertThat(TRAFFIC).extracting(PersistentCommand::featureLevel).containsOnly(10);
     }
 }

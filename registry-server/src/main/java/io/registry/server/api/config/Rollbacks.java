@@ -322,7 +322,6 @@ final class Rollbacks {
         var unused = timer.schedule(ask, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Includes all listeners of an older member, which does not tell them apart. */
     private static Stream<Listener> nacosListeners(List<MemberResult<Found>> members) {
         return members.stream()
                 .flatMap(member -> Stream.ofNullable(member.value()))

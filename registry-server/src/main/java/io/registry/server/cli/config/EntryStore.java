@@ -182,7 +182,6 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
                 } else {
                     report(
                             key,
-                            heal,
                             server().call(explained(call)
                                     .with("heal", heal.externalName())
                                     .withTimeout(ROLLBACK_MAX)));
@@ -232,8 +231,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
                 .anyMatch(last -> last.field("message").startsWith(Heal.message(1, "")));
     }
 
-    /** An older server ignores {@code heal}, and answers with a boolean. */
-    private void report(ConfigKey key, Heal heal, JsonNode result) throws InterruptedException {
+    private void report(ConfigKey key, JsonNode result) {
         String prefix = Entry.name(key) + ": ";
         if (result.path("writes").asInt(0) == 2) {
             terminal.note(prefix
@@ -241,19 +239,6 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         }
         if (result.has("warning")) {
             terminal.note(prefix + Json.text(result, "warning"));
-        }
-        if (!result.isObject() && (heal == Heal.ALWAYS || retries(key))) {
-            terminal.note(prefix + Heal.ONE_WRITE
-                    + ": the server is too old. If one has failed, publish the text with another comment");
-        }
-    }
-
-    private boolean retries(ConfigKey key) throws InterruptedException {
-        try {
-            return Listeners.of(this, key, "").retries();
-        } catch (RemoteException e) {
-            // The write has succeeded, and this only decides on a hint.
-            return false;
         }
     }
 

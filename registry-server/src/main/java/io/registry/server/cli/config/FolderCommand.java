@@ -204,9 +204,6 @@ public abstract class FolderCommand extends ConfigCommand {
                                 step.after() == null ? Map.of() : step.after().params(step.before()),
                                 created);
                     } catch (RemoteException e) {
-                        if (e.isUnknownCall()) {
-                            throw e;
-                        }
                         plan.errors().putIfAbsent(step.name(), CommandFailure.ofCall(e));
                         if (e.isTransient() || e.status() >= 500) {
                             throw e;
@@ -216,7 +213,6 @@ public abstract class FolderCommand extends ConfigCommand {
             } catch (RemoteException e) {
                 // All further files would fail alike. Those that did are among the errors.
                 plan.requireNoErrors(terminal, NOTHING);
-                terminal.note("the server is too old to check the changes beforehand");
             }
         }
 

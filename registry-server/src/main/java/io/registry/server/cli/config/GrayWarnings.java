@@ -29,9 +29,7 @@ record GrayWarnings(Terminal terminal, Map<String, List<String>> names) {
                                     Entry::name,
                                     Collectors.mapping(row -> row.field("grayName"), Collectors.toList()))));
         } catch (RemoteException e) {
-            if (!e.isUnknownCall()) {
-                terminal.note("cannot tell whether gray releases are in force: " + CommandFailure.ofCall(e));
-            }
+            terminal.note("cannot tell whether gray releases are in force: " + CommandFailure.ofCall(e));
             return new GrayWarnings(terminal, Map.of());
         }
     }

@@ -213,7 +213,6 @@ final class ListenerWatch {
     Stream<String> limits() {
         return after.stream()
                 .flatMap(each -> Stream.of(
-                        each.knowsStates() ? "" : "an older member knows no states, so its listeners count as received",
                         each.rows().stream().anyMatch(Listeners.Row::polls)
                                 ? "not seen: whether a client that uses long polls has failed, or has ended in the last 30 s"
                                 : "",

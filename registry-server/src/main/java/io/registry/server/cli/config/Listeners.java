@@ -23,19 +23,11 @@ import tools.jackson.databind.node.MissingNode;
  * @param release empty for the base text
  * @param baseMd5 empty if the entry is absent
  * @param rows the worst first; not all if there are more than a page
- * @param counts of all listeners. Those of a server that knows no states are behind or have received the text
- * @param retries whether a Nacos client probably retries this entry or another one
+ * @param counts of all listeners. Those of a planned release are behind or have received the text
  * @param unreachable the members that did not answer
- * @param knowsStates whether all members know the states of listeners
  */
 record Listeners(
-        String release,
-        String baseMd5,
-        List<Row> rows,
-        Map<ListenerState, Integer> counts,
-        boolean retries,
-        List<String> unreachable,
-        boolean knowsStates) {
+        String release, String baseMd5, List<Row> rows, Map<ListenerState, Integer> counts, List<String> unreachable) {
 
     static final String ONLY_RECEIVED =
             "a listener has only received the text: its client does not report whether it worked, so check the application";
@@ -109,9 +101,7 @@ record Listeners(
                         .map(Row::of)
                         .toList(),
                 counts,
-                outcomes.path("retryingClients").asInt(0) > 0,
-                answer.path("unreachable").valueStream().map(JsonNode::asString).toList(),
-                data.has("olderMembers") && data.path("olderMembers").isEmpty());
+                answer.path("unreachable").valueStream().map(JsonNode::asString).toList());
     }
 
     private static JsonNode ofRelease(JsonNode list, String release) {

@@ -24,7 +24,7 @@ final class NamespaceCheck {
             }
         } catch (RemoteException e) {
             // A caller may be allowed to write entries, but not to read namespaces.
-            if (!e.isDenial() && !e.isUnknownCall() && e.status() != 404) {
+            if (!e.isDenial() && e.status() != 404) {
                 throw e;
             }
             terminal.note("cannot tell whether " + namespace + " is the id or the name of a namespace: "

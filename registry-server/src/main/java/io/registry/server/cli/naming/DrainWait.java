@@ -19,14 +19,12 @@ final class DrainWait {
 
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
-    private static final String LAST_INSTANCE = "last-instance";
-
     private static final Map<String, String> REASONS = Map.of(
             "udp",
             "they may miss the push over UDP, and poll every 10 s",
             "mirror",
             "they serve another site; drain and wait there too",
-            LAST_INSTANCE,
+            "last-instance",
             "they may have kept it as the last instance of a service that it has left");
 
     /** {@code obstacle} is what is still in the way, or empty. */
@@ -74,12 +72,10 @@ final class DrainWait {
     }
 
     private static State read(JsonNode answer) throws RemoteException {
-        int excused = 0;
         List<String> unconfirmed = new ArrayList<>();
         for (JsonNode group : answer.at("/data/unconfirmed")) {
             String reason = Json.text(group, "reason");
             int count = group.path("count").asInt(0);
-            excused += reason.equals(LAST_INSTANCE) ? count : 0;
             String names = group.path("consumers")
                     .valueStream()
                     .map(JsonNode::asString)
@@ -87,15 +83,7 @@ final class DrainWait {
             unconfirmed.add("  " + names + " (subscriptions: " + count + "): " + REASONS.getOrDefault(reason, reason));
         }
         JsonNode verdict = answer.at("/data/verdict");
-        if (verdict.isMissingNode()) {
-            // A member from before 1.2.0 only counts.
-            String count = Json.required(answer.at("/data/consumers"), "totalCount");
-            int silent = answer.path("unreachable").size();
-            boolean over = count.equals(Integer.toString(excused)) && silent == 0;
-            return new State(
-                    over ? "" : "subscribers that have it: " + count + ", members that do not answer: " + silent,
-                    unconfirmed);
-        }
+
         return new State(
                 verdict.path("confirmed").asBoolean(false) ? "" : Json.required(verdict, "obstacle"), unconfirmed);
     }

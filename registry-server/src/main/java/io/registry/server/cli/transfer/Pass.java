@@ -169,18 +169,15 @@ final class Pass {
         }
     }
 
-    /** Has the target check a write, if it will. A plan needs no more than the right to read, and no recent target. */
+    /** Has the target check a write, if it will. A plan needs no more than the right to read. */
     void askTarget(Step check) throws IOException, InterruptedException {
         try {
             check.run();
         } catch (RemoteException e) {
-            if (e.isDenial()) {
-                note("this user may not write all items of the plan, so the target has not checked those");
-            } else if (e.isUnknownCall()) {
-                note("the target is too old to check the entries of the plan");
-            } else {
+            if (!e.isDenial()) {
                 throw e;
             }
+            note("this user may not write all items of the plan, so the target has not checked those");
         }
     }
 

@@ -66,22 +66,17 @@ record ReleaseApi(ConfigClient entries) {
         return !server().version().matches("(1|2\\.[0-4])\\..*");
     }
 
-    /** Returns the releases of a namespace by entry and name; none of Nacos, or of a server that is too old for them. */
+    /** Returns the releases of a namespace by entry and name; none of Nacos. */
     Map<ConfigKey, Map<String, Release>> list(String namespace) throws RemoteException, InterruptedException {
         Map<ConfigKey, Map<String, Release>> found = new HashMap<>();
         if (isNacos()) {
             return found;
         }
-        try {
-            for (Entry row : entries.releases(namespace)) {
-                found.computeIfAbsent(row.key(namespace), any -> new HashMap<>())
-                        .put(row.field("grayName"), own(row, null));
-            }
-        } catch (RemoteException e) {
-            if (!e.isUnknownCall()) {
-                throw e;
-            }
+        for (Entry row : entries.releases(namespace)) {
+            found.computeIfAbsent(row.key(namespace), any -> new HashMap<>())
+                    .put(row.field("grayName"), own(row, null));
         }
+
         return found;
     }
 

@@ -1,11 +1,9 @@
 package io.registry.server.raft.disk;
 
-import io.registry.server.core.persistent.FeatureLevel;
-
 /** The sizes of the entries and files of the Raft log. */
 public final class LogSizes {
 
-    /** Limits a batch of entries and a snapshot chunk, and an entry while a member is below {@link FeatureLevel#HISTORY}. */
+    /** Limits a batch of entries and a snapshot chunk. */
     public static final int CHUNK_BYTES_MAX = 1 << 20;
 
     /** Holds the longest configuration text. It is no setting, because every member must accept every entry. */

@@ -62,13 +62,7 @@ public final class RaftPortMessages {
      * @param followers see {@code RaftMember.followers}
      */
     public record Status(
-            int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {
-
-        /** What is presumed of a node that is too old to report its status. */
-        public static Status presumed(int featureLevel) {
-            return new Status(featureLevel, true, Long.MAX_VALUE, false, List.of());
-        }
-    }
+            int featureLevel, boolean hasRoom, long historyRoom, boolean stopping, List<String> followers) {}
 
     /**
      * The response to {@link #HELLO}.

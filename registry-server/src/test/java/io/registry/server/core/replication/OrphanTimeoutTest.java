@@ -18,7 +18,6 @@ import io.registry.server.core.client.ClientData;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.persistent.AdminCommand;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.NamingCommand;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.Switches;
@@ -278,7 +277,6 @@ class OrphanTimeoutTest {
                 before.loop,
                 before.time,
                 before.distro,
-                () -> FeatureLevel.SUPPORTED,
                 Runnable::run);
         snapshot.writeNow();
         return snapshot.load();

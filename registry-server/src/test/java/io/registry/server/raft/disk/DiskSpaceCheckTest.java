@@ -3,6 +3,7 @@ package io.registry.server.raft.disk;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -20,7 +21,8 @@ class DiskSpaceCheckTest {
 
         assertThatThrownBy(() -> admission.check(CommandCodec.encode(new AdminCommand.SetSwitch("a", "b"))))
                 .hasMessageContaining("bytes left");
-        assertThatCode(() -> admission.check(CommandCodec.encode(new ConfigCommand.TrimHistory(0, 0))))
+        assertThatCode(() ->
+                        admission.check(CommandCodec.encode(new ConfigCommand.TrimHistory(0, 0, HistoryRules.LEVEL_3))))
                 .doesNotThrowAnyException();
     }
 }

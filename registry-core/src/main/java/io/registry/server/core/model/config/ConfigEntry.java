@@ -58,7 +58,7 @@ public record ConfigEntry(
                 id);
     }
 
-    /** An entry as members below {@code FeatureLevel.HISTORY} can store it. */
+    /** An entry without a description or tags, whose id comes from its write. */
     public ConfigEntry(
             String text,
             String md5,
@@ -92,8 +92,8 @@ public record ConfigEntry(
         return writeId & Long.MAX_VALUE;
     }
 
-    /** Returns whether members below {@code FeatureLevel.HISTORY} know all of its fields. */
-    public boolean isPlain() {
+    /** Returns whether it has only the fields of the first stored format. */
+    private boolean isPlain() {
         return description.isEmpty() && tags.isEmpty() && id == idOf(writeId);
     }
 

@@ -212,7 +212,7 @@ public final class ConfigHistory {
         return switch (rules) {
             case LEVEL_3 -> nextToEvictFromPool(bytesMax / Math.max(PARTS_MIN, entries));
             case LEVEL_5 -> Objects.requireNonNull(olderShares).nextToEvict(rules, own, bytesMax, bytes - bytesMax);
-            case LEVEL_12, LEVEL_13, LEVEL_14 -> shares.nextToEvict(rules, own, bytesMax, bytes - bytesMax);
+            case LEVEL_12, LEVEL_13 -> shares.nextToEvict(rules, own, bytesMax, bytes - bytesMax);
         };
     }
 

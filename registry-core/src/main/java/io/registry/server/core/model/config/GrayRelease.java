@@ -33,7 +33,7 @@ public record GrayRelease(GrayRule rule, ConfigEntry entry) {
                 return !base.equals(plain.md5());
             }
         }
-        // The start has left the history. It is dated after the base text of that time, and HistoryRules.LEVEL_14 keeps
+        // The start has left the history. It is dated after the base text of that time, and StateEditor keeps
         // it from being dated after a later one.
         return plain.changedMillis() >= entry.createdMillis();
     }

@@ -22,10 +22,10 @@ public enum HistoryRules {
     LEVEL_12,
 
     /** The oldest deletions are evicted before the latest, unless one namespace has deleted very much or very little. */
-    LEVEL_13,
+    LEVEL_13;
 
-    /** No gray release is dated after a later change of its base text, so their order is known without any version. */
-    LEVEL_14;
+    /** The rules of new commands. The others remain for those in stored logs. */
+    public static final HistoryRules CURRENT = LEVEL_13;
 
     public boolean isAtLeast(HistoryRules other) {
         return compareTo(other) >= 0;

@@ -32,7 +32,7 @@ public record WriteContext(
         this(user, address, atMillis, writeId, versionsMax, bytesMax, rules, "");
     }
 
-    /** A context as members below {@code FeatureLevel.HISTORY_SHARES} make it. */
+    /** A context with the first rules, as stored logs have it. */
     public WriteContext(String user, String address, long atMillis, long writeId, int versionsMax, long bytesMax) {
         this(user, address, atMillis, writeId, versionsMax, bytesMax, HistoryRules.LEVEL_3);
     }
