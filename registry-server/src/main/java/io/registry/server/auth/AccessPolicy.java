@@ -2,18 +2,23 @@ package io.registry.server.auth;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +176,20 @@ public final class AccessPolicy {
             }
             return new Decision(principal, null);
         }
-        return deny(attempt, principal, why, rule.verb() == null ? "" : resource.toString());
+        // The audit log aggregates by the reason, and has a field for the resource.
+        Decision denial = deny(attempt, principal, why, rule.verb() == null ? "" : resource.toString());
+        return why.equals(NOT_ALLOWED) ? new Decision(principal, lacks(principal, rule, resource.toString())) : denial;
+    }
+
+    /** Returns the error for a user who lacks what a rule asks for. The user must know the resource's name already. */
+    public static String lacks(Principal caller, Rule rule, String resource) {
+        Verb verb = rule.verb();
+        String missing = verb == null
+                ? "role: " + Account.ADMIN_ROLE
+                : "permission: " + verb.name().toLowerCase(Locale.ROOT) + " on "
+                        + UntrustedText.sanitize(resource, PermissionPattern.LENGTH_MAX);
+        boolean byToken = caller.isReadOnly() && verb != Verb.DISCOVER;
+        return NOT_ALLOWED + " (missing " + missing + (byToken ? "; this API token is read-only)" : ")");
     }
 
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
@@ -252,7 +270,7 @@ public final class AccessPolicy {
         Rights rights = rights(principal);
         Verb verb = rule.verb();
         if (verb != null) {
-            return rights.allow(verb, resource);
+            return rule.partSuffices() ? rights.allowPart(verb, resource) : rights.allow(verb, resource);
         }
         boolean forAll = rule.need() != Rule.Need.ADMINISTRATOR && rule.need() != Rule.Need.NAMESPACE_ADMIN;
         return forAll || rights.administrator();
@@ -274,7 +292,7 @@ public final class AccessPolicy {
         Grant withoutLogin = new Grant(Resource.ALL, Resource.ALL, Resource.ALL, open, open, List.of("discover"));
         return Stream.concat(
                         Stream.of(withoutLogin),
-                        rights(caller).readOnly().permissions().stream().map(PermissionPattern::parts))
+                        rights(caller).readable().stream().map(PermissionPattern::parts))
                 .toList();
     }
 
@@ -292,7 +310,7 @@ public final class AccessPolicy {
             return caller.name();
         }
         if (!isAdministrator(caller)) {
-            throw new RegistryException(ErrorCode.FORBIDDEN, NOT_ALLOWED);
+            throw new RegistryException(ErrorCode.FORBIDDEN, lacks(caller, Rule.ADMINISTER, ""));
         }
         return named;
     }
@@ -321,9 +339,27 @@ public final class AccessPolicy {
                 .toList();
     }
 
-    /** Returns whether a list may show all configuration entries of a namespace to a caller. */
-    public boolean mayListEntries(Principal caller, String namespace) {
-        return mayInspect(caller, new Resource(namespace, Resource.ALL, Resource.ALL, true));
+    /** Returns whether a list may show any part of a resource to a caller. */
+    public boolean mayBrowse(Principal caller, Resource resource) {
+        return config.operators() != AccessConfig.Login.REQUIRED || allows(caller, Rule.BROWSE, resource);
+    }
+
+    /** Returns which entries a list may show to a caller, by the rights of this moment. */
+    public Predicate<ConfigKey> readableEntries(Principal caller) {
+        return readableKeys(caller, Resource.entries(Resource.ALL), Resource::of);
+    }
+
+    /** Like {@link #readableEntries}. */
+    public Predicate<ServiceKey> readableServices(Principal caller) {
+        return readableKeys(caller, Resource.EVERYTHING, Resource::of);
+    }
+
+    private <K> Predicate<K> readableKeys(Principal caller, Resource all, Function<K, Resource> resource) {
+        if (mayInspect(caller, all)) {
+            return any -> true;
+        }
+        Rights rights = rights(caller);
+        return key -> rights.allow(Verb.DISCOVER, resource.apply(key));
     }
 
     /** Returns whether the list of a client call may show a resource to a caller. */

@@ -35,6 +35,11 @@ public record Resource(String namespace, String group, String service, boolean c
         return new Resource(namespace, ALL, ALL);
     }
 
+    /** Returns all configuration entries of a namespace. */
+    public static Resource entries(String namespace) {
+        return new Resource(namespace, ALL, ALL, true);
+    }
+
     @Override
     public String toString() {
         return namespace + ":" + group + (configuration ? ":config/" : ":naming/") + service;

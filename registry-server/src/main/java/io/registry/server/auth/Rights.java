@@ -12,7 +12,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The permissions of all roles of one user. */
-record Rights(boolean administrator, List<PermissionPattern> permissions) {
+record Rights(boolean administrator, List<PermissionPattern> permissions, PermissionIndex index) {
+
+    private Rights(boolean administrator, List<PermissionPattern> permissions) {
+        this(administrator, permissions, PermissionIndex.of(permissions));
+    }
 
     /** {@code account} is the caller's, with only those roles from groups that count now. */
     static Rights of(Accounts accounts, @Nullable Account account, Principal principal) {
@@ -24,7 +28,9 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
             }
         }
         Rights all = new Rights(roles.contains(Account.ADMIN_ROLE), patterns);
-        return principal.isReadOnly() ? all.readOnly() : all;
+        // A read-only token never administers: backups hold password hashes, and some of those calls write despite
+        // their GET.
+        return principal.isReadOnly() ? new Rights(false, all.readable()) : all;
     }
 
     private static Set<String> roles(@Nullable Account account, @Nullable Set<String> proven) {
@@ -38,15 +44,10 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
         return roles;
     }
 
-    /** Never administers: backups hold password hashes, and some of those calls write despite their GET. */
-    Rights readOnly() {
-        return new Rights(
-                false,
-                administrator
-                        ? List.of(PermissionPattern.of(Resource.ALL, "r"))
-                        : permissions.stream()
-                                .flatMap(each -> each.readOnly().stream())
-                                .toList());
+    List<PermissionPattern> readable() {
+        return administrator
+                ? List.of(PermissionPattern.of(Resource.ALL, "r"))
+                : permissions.stream().flatMap(each -> each.readOnly().stream()).toList();
     }
 
     /** A permission from a newer server or an older backup may not parse. It then grants nothing. */
@@ -63,14 +64,10 @@ record Rights(boolean administrator, List<PermissionPattern> permissions) {
     }
 
     boolean allow(Verb verb, Resource resource) {
-        if (administrator) {
-            return true;
-        }
-        for (PermissionPattern pattern : permissions) {
-            if (pattern.allows(verb, resource)) {
-                return true;
-            }
-        }
-        return false;
+        return administrator || index.allows(verb, resource);
+    }
+
+    boolean allowPart(Verb verb, Resource resource) {
+        return administrator || permissions.stream().anyMatch(pattern -> pattern.allowsPart(verb, resource));
     }
 }

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verb the permission required on the resource; null for none
  * @param refusesApiTokens true if the call can create access that would outlast the token or exceed it
+ * @param partSuffices true if the permission on any part of the resource admits the call
  */
-public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
+public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens, boolean partSuffices) {
 
-    private Rule(Need need, @Nullable Verb verb) {
-        this(need, verb, false);
+    public Rule(Need need, @Nullable Verb verb) {
+        this(need, verb, false, false);
     }
 
     public enum Need {
@@ -53,6 +54,9 @@ public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
     /** An operator reads state, including state hidden from clients. */
     public static final Rule INSPECT = new Rule(Need.OPERATOR, Verb.DISCOVER);
 
+    /** An operator lists what it may read. The handler must leave out the rest. */
+    public static final Rule BROWSE = new Rule(Need.OPERATOR, Verb.DISCOVER, false, true);
+
     /** An operator changes services, instances or configuration. */
     public static final Rule OPERATE = new Rule(Need.OPERATOR, Verb.OPERATE);
 
@@ -72,10 +76,10 @@ public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens) {
     public static final Rule ADMINISTER = new Rule(Need.ADMINISTRATOR, null);
 
     /** A user sets a password or creates an API token. */
-    public static final Rule SET_CREDENTIALS = new Rule(Need.ACCOUNT, null, true);
+    public static final Rule SET_CREDENTIALS = new Rule(Need.ACCOUNT, null, true, false);
 
     /** Changing users, roles and permissions. */
-    public static final Rule CHANGE_ACCOUNTS = new Rule(Need.ADMINISTRATOR, null, true);
+    public static final Rule CHANGE_ACCOUNTS = new Rule(Need.ADMINISTRATOR, null, true, false);
 
     public static final Rule METRICS = new Rule(Need.METRICS, null);
 

@@ -156,12 +156,6 @@ final class BrowseRoutes {
                 .get("/consumers", consumersOperation(routes), Watch.ACROSS_MEMBERS);
     }
 
-    private Predicate<ServiceKey> visibleTo(Principal caller) {
-        return policy.mayInspect(caller, Resource.EVERYTHING)
-                ? any -> true
-                : key -> policy.mayInspect(caller, Resource.of(key));
-    }
-
     private Operation catalogOperation(Routes routes) {
         return Operation.of("Lists the services that the user may see, with counts.", routes.limited(this::catalog))
                 .params(NAMESPACE, APPLICATION, STATE, LISTING)
@@ -179,7 +173,7 @@ final class BrowseRoutes {
         List<ServiceKey> found = listed(namespace)
                 .filter(key -> applications.matches(listing.search(), key, key.group(), key.namespace()))
                 .filter(key -> application == null || applications.of(key).contains(application))
-                .filter(visibleTo(call.caller()))
+                .filter(policy.readableServices(call.caller()))
                 // The list of services always asks for these, so spare it counting all instances.
                 .filter(key ->
                         state != ServiceRow.State.DOWN || outages.current().containsKey(key))
@@ -205,7 +199,7 @@ final class BrowseRoutes {
         String namespace = params.get(NAMESPACE);
         Paging paging = params.get(PAGING);
         ListQuery listing = new ListQuery(params.get(SearchTerms.PARAM), "", paging.number(), paging.size());
-        Predicate<ServiceKey> visible = visibleTo(call.caller());
+        Predicate<ServiceKey> visible = policy.readableServices(call.caller());
         if (listed(namespace).filter(Dubbo::isInterface).noneMatch(visible)) {
             return RecordJson.success(new Grouped(null));
         }
@@ -238,7 +232,7 @@ final class BrowseRoutes {
         Params params = call.params();
         return RecordJson.success(Hosts.find(
                 services,
-                visibleTo(call.caller()),
+                policy.readableServices(call.caller()),
                 params.get(SearchTerms.PARAM),
                 params.get(AFTER),
                 ListQuery.FIRST.pageSize()));
@@ -285,7 +279,7 @@ final class BrowseRoutes {
                 null, null, target, null, null, false, false, ListQuery.FIRST, policy.readable(call.caller())));
         Page<Consumers.Row> first = subscriptions.found().consumers();
         if (!policy.mayInspect(call.caller(), Resource.EVERYTHING)) {
-            Predicate<ServiceKey> visible = visibleTo(call.caller());
+            Predicate<ServiceKey> visible = policy.readableServices(call.caller());
             rows = rows.stream()
                     .filter(row -> visible.test(row.service().key()))
                     .toList();
@@ -377,14 +371,14 @@ final class BrowseRoutes {
         // Shortest first, so that an exact match is never crowded out.
         List<ServiceName> named = listed(null)
                 .filter(key -> applications.matches(search, key, "", ""))
-                .filter(visibleTo(caller))
+                .filter(policy.readableServices(caller))
                 .sorted(Comparator.comparingInt(key -> key.name().length()))
                 .limit(HITS_MAX)
                 .map(ServiceName::of)
                 .toList();
         List<ApplicationCatalog.Name> providing = listed(null)
                 .filter(Dubbo::isInterface)
-                .filter(visibleTo(caller))
+                .filter(policy.readableServices(caller))
                 .flatMap(key -> ApplicationCatalog.ofInterface(services.viewOrAbsent(key)).stream()
                         .filter(search::match)
                         .map(name -> new ApplicationCatalog.Name(key.namespace(), name)))
@@ -414,7 +408,7 @@ final class BrowseRoutes {
     private List<EntryName> entries(SearchTerms search, Principal caller) {
         return store.state().configuration().keySet().stream()
                 .filter(key -> search.match(key.dataId()))
-                .filter(key -> policy.mayInspect(caller, Resource.of(key)))
+                .filter(policy.readableEntries(caller))
                 .sorted(Comparator.comparing((ConfigKey key) -> Dubbo.isGenerated(key.group(), key.dataId()))
                         .thenComparingInt(key -> key.dataId().length()))
                 .limit(HITS_MAX)

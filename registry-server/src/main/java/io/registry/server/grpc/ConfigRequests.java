@@ -146,12 +146,16 @@ public final class ConfigRequests {
         for (Known each : listen.entries()) {
             try {
                 Named named = new Named(key(each.entry()), each.entry().tenant());
-                if (listen.listen() && !admits(caller, access.apply(Resource.of(named.key())))) {
+                AccessPolicy.Decision decision = listen.listen() ? access.apply(Resource.of(named.key())) : null;
+                if (decision != null && !admits(caller, decision)) {
                     refused.add(named);
                     denied.add(each.entry());
                     // One exception for many denials, because each costs a stack trace.
                     if (refusal == null || refusal.code() != ErrorCode.FORBIDDEN) {
-                        refusal = new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+                        String why = String.valueOf(decision.refusal());
+                        refusal = new RegistryException(
+                                ErrorCode.FORBIDDEN,
+                                why.startsWith(AccessPolicy.NOT_ALLOWED) ? why : AccessPolicy.NOT_ALLOWED);
                     }
                 } else {
                     admitted.add(Map.entry(named, each));

@@ -40,7 +40,7 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, @Nullable Ru
             .orElse(false);
 
     public static Access register(Subject subject) {
-        return of(new Rule(Rule.Need.OPERATOR, Verb.REGISTER, false), subject);
+        return of(new Rule(Rule.Need.OPERATOR, Verb.REGISTER), subject);
     }
 
     /** Like {@link #operate}, for a handler that audits each entry that it changes. */
@@ -50,6 +50,10 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, @Nullable Ru
 
     public static Access inspect(Subject subject) {
         return of(Rule.INSPECT, subject);
+    }
+
+    public static Access browse(Subject subject) {
+        return of(Rule.BROWSE, subject);
     }
 
     public static Access operate(Subject subject) {

@@ -28,7 +28,8 @@ class AccessPolicyTest {
 
         AccessPolicy.Decision decision = policy.decide(attempt, Rule.DISCOVER, Resource.EVERYTHING);
 
-        assertThat(decision.refusal()).isEqualTo(AccessPolicy.NOT_ALLOWED);
+        assertThat(decision.refusal())
+                .isEqualTo("authorization failed! (missing permission: discover on *:*:naming/*)");
     }
 
     @ParameterizedTest

@@ -219,12 +219,16 @@ class AccessMatrixTest {
             });
         }
 
+        private static boolean says(String message, String why) {
+            return message.equals(why) || (why.equals(AccessTable.DENIED) && message.startsWith(why + " (missing "));
+        }
+
         private static boolean isRight(Response answer, Row row, @Nullable String why) {
             int status = answer.statusCode();
             if (why != null && answer.uri().getPath().startsWith("/nacos/eureka/")) {
                 return status == 401
                         && answer.body().isEmpty()
-                        && answer.headers().allValues("Registry-Error").equals(List.of(why));
+                        && says(answer.headers().firstValue("Registry-Error").orElse(""), why);
             }
             if (why != null) {
                 return status == 403
@@ -259,7 +263,7 @@ class AccessMatrixTest {
             if (why != null) {
                 return error == 403
                         && answer.resultCode() == 500
-                        && answer.text("message").equals(why)
+                        && says(answer.text("message"), why)
                         && !answer.type().equals("ErrorResponse");
             }
             if (row.status() != 0) {

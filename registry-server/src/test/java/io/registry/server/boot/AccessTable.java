@@ -36,6 +36,13 @@ final class AccessTable {
             return fits(others.namespace, namespace) && fits(others.group, group) && fits(others.service, service);
         }
 
+        /** Returns whether a permission on others covers some entries of this namespace and group. */
+        boolean sharesEntries(Services others) {
+            return fits(others.namespace, namespace)
+                    && (group.equals(ANY) || fits(others.group, group))
+                    && others.service.equals(ANY);
+        }
+
         private static boolean fits(String pattern, String name) {
             return pattern.equals(ANY) || pattern.equals(name);
         }
@@ -94,6 +101,9 @@ final class AccessTable {
         }
 
         private boolean may(String verb, Services services) {
+            if (verb.equals("browse")) {
+                return grant != null && grant.verbs().contains("discover") && services.sharesEntries(grant.services());
+            }
             return grant != null && grant.verbs().contains(verb) && services.among(grant.services());
         }
     }
@@ -179,7 +189,7 @@ final class AccessTable {
      * What a call asks.
      *
      * @param need open, client, login (a client's, whatever it may do), operator, checker, user, caretaker, account or administrator
-     * @param verb register, discover, operate, or - for none
+     * @param verb register, discover, operate, browse (discover on some of the entries), or - for none
      * @param scope what a call is about: service, name (in whatever group), group, namespace, named (the namespace where one
      *     is named, and all where none is) or all, or - for nothing
      * @param bareScope the same of a call that names nothing

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.TestServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -61,7 +64,8 @@ class ManyEntriesTest {
                   "services": 0, "instances": 0, "entries": 0},
                  {"namespaceId": "own", "name": "Ours", "description": "Text", "created": true,
                   "entries": 1},
-                 {"namespaceId": "part", "name": "part", "description": "", "created": false}]"""));
+                 {"namespaceId": "part", "name": "part", "description": "", "created": false,
+                  "services": 1, "instances": 1}]"""));
         assertThat(narrow.values(visible, "entries")).isEmpty();
         assertThat(api.values(visible, "namespaceId"))
                 .startsWith("public")
@@ -237,6 +241,66 @@ class ManyEntriesTest {
 
         assertThat(api.values(CONFIG + "/list?namespaceId=words&keyword=cachE", "dataId"))
                 .containsExactly("Cache", "described", "tagged");
+    }
+
+    @Test
+    void aTeamSeesItsGroupInEveryListAndNothingOfAnother() throws IOException {
+        AdminApi team = api.reader("orders", "shared*:ORDERS:config/*");
+        api.call("POST", "auth/permission?action=r&role=orders&resource=shared:BILLING:config/open");
+        for (String name : List.of("ORDERS/a", "ORDERS/b", "ORDERS/gone", "BILLING/theirs", "BILLING/theirs-gone")) {
+            entries.publish("shared", name, "host: pg-1", "");
+        }
+        entries.publish("shared", "BILLING/open", "same", "");
+        for (String name : List.of("ORDERS/a", "ORDERS/c", "BILLING/open", "BILLING/theirs-too")) {
+            entries.publish("shared2", name, "other", "");
+        }
+        String in = "?namespaceId=shared";
+        api.call("DELETE", CONFIG + in + "&groupName=ORDERS&dataId=gone");
+        api.call("DELETE", CONFIG + in + "&groupName=BILLING&dataId=theirs-gone");
+        for (String name : List.of("ORDERS&dataId=a", "BILLING&dataId=theirs")) {
+            api.call("PUT", CONFIG + "/gray" + in + "&grayName=g&percent=5&content=x&groupName=" + name);
+        }
+        BiConsumer<String, List<String>> lists = (path, names) ->
+                assertThat(team.values(path, "dataId")).as(path).isEqualTo(names);
+
+        lists.accept(CONFIG + "/list" + in, List.of("open", "a", "b"));
+        lists.accept(CONFIG + "/list" + in + "&groupName=ORDERS", List.of("a", "b"));
+        lists.accept(CONFIG + "/list" + in + "&groupName=ORDERS&dataId=b", List.of("b"));
+        lists.accept(CONFIG + "/list?namespaceId=*&content=*pg-1*", List.of("a", "b"));
+        lists.accept(CONFIG + "/gray/list" + in, List.of("a"));
+        lists.accept(CONFIG + "/compare" + in + "&otherNamespaceId=shared2", List.of("a", "b", "c"));
+        lists.accept("admin/cs/history/deleted" + in, List.of("gone"));
+        lists.accept("admin/cs/history/configs" + in, List.of("open", "a", "b"));
+        JsonNode last = team.get(CONFIG + "/list" + in + "&pageSize=2&pageNo=2");
+        assertThat(last.findValuesAsString("dataId")).containsExactly("b");
+        assertThat(last.path("totalCount").asInt()).isEqualTo(3);
+        assertThat(team.get(CONFIG + "/batches" + in).at("/0/ids")).hasSize(3);
+        assertThat(team.values("admin/core/namespace/visible?counts=true", "entries"))
+                .containsExactly("3", "2");
+        assertThat(team.values("admin/core/namespace/list", "configCount").stream()
+                        .filter(count -> !count.equals("0")))
+                .containsExactly("3", "2");
+
+        StringBuilder exported = new StringBuilder();
+        try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(
+                team.exchange("GET", CONFIG + "/export" + in).expect(200).bytes()))) {
+            for (var file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
+                exported.append(file.getName()).append(new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(exported).contains("ORDERS/a", "ORDERS/b", "BILLING/open").doesNotContain("theirs");
+
+        assertThat(team.exchange("GET", CONFIG + "/list" + in + "&groupName=STOCK")
+                        .expect(403)
+                        .body())
+                .contains("authorization failed! (missing permission: discover on shared:STOCK:config/*)");
+        String theirs = entries.field("shared", "BILLING/theirs", "id");
+        assertThat(List.of(
+                        team.exchange("DELETE", CONFIG + "/batch?ids=" + theirs),
+                        previewClone(team, "shared", "[{\"configId\":" + theirs + "}]")))
+                .allSatisfy(denial -> assertThat(denial.expect(403).body())
+                        .contains("missing permission")
+                        .doesNotContain("BILLING"));
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,12 +70,10 @@ public final class NamespaceOperator {
     }
 
     /** Counts the configuration entries of a namespace. The tree knows the size of a range without visiting it. */
-    public int entries(String namespace) {
-        ConfigKey first = new ConfigKey(namespace, "", "");
-        return store.state()
-                .configuration()
-                .subMap(first, after(first.namespace()))
-                .size();
+    public int entries(String namespace, Predicate<ConfigKey> counted) {
+        return (int) ConfigKey.within(namespace, store.state().configuration()).keySet().stream()
+                .filter(counted)
+                .count();
     }
 
     /** Returns a key between those of a namespace and those of the next one. */
@@ -157,8 +156,8 @@ public final class NamespaceOperator {
     }
 
     private boolean isInUse(String id) {
-        return services(id) > 0
-                || entries(id) > 0
+        return !services.services(id).isEmpty()
+                || entries(id, any -> true) > 0
                 || !store.state().gray().within(id).isEmpty()
                 || !store.state().traffic().rulesOf(id).isEmpty();
     }
@@ -177,8 +176,8 @@ public final class NamespaceOperator {
     }
 
     private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
-        checkNone(id, instances(id), "instance", "instances");
-        checkNone(id, id.isEmpty() ? 0 : entries(id), "configuration entry", "configuration entries");
+        checkNone(id, instances(id, any -> true), "instance", "instances");
+        checkNone(id, id.isEmpty() ? 0 : entries(id, any -> true), "configuration entry", "configuration entries");
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         return find(id) == null
                 ? removeRules(id)
@@ -203,16 +202,16 @@ public final class NamespaceOperator {
         }
     }
 
-    public int services(String namespace) {
-        return services.services(namespace).size();
+    public int services(String namespace, Predicate<ServiceKey> counted) {
+        return (int)
+                services.services(namespace).keySet().stream().filter(counted).count();
     }
 
-    public int instances(String namespace) {
-        int count = 0;
-        for (ServiceKey service : services.services(namespace).keySet()) {
-            count += services.viewOrAbsent(service).size();
-        }
-        return count;
+    public int instances(String namespace, Predicate<ServiceKey> counted) {
+        return services.services(namespace).keySet().stream()
+                .filter(counted)
+                .mapToInt(service -> services.viewOrAbsent(service).size())
+                .sum();
     }
 
     private static void check(Namespace namespace) {

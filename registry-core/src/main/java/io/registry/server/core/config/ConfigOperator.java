@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -274,9 +275,9 @@ public final class ConfigOperator {
      *
      * @throws RegistryException {@code NO_LEADER} if there are none and this member has not caught up
      */
-    public Map<ConfigKey, ConfigEntry> all() {
+    public SortedMap<ConfigKey, ConfigEntry> all() {
         boolean caughtUp = isComplete();
-        Map<ConfigKey, ConfigEntry> all = store.state().configuration();
+        SortedMap<ConfigKey, ConfigEntry> all = store.state().configuration();
         if (all.isEmpty() && !caughtUp) {
             throw new RegistryException(
                     ErrorCode.NO_LEADER, "cannot list configurations: this member has not caught up with the Raft log");

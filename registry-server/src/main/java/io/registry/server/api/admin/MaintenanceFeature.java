@@ -76,7 +76,7 @@ public final class MaintenanceFeature implements Feature {
     @Override
     public void routes(Routes routes) {
         new SwitchRoutes(node.operators().switches(), node.switches()).addTo(routes);
-        new NamespaceRoutes(node.operators().namespaces()).addTo(routes);
+        new NamespaceRoutes(node.operators().namespaces(), node.policy()).addTo(routes);
         new VisibleNamespaces(node.operators().namespaces(), node.policy()).addTo(routes);
         new LogRoutes(setLogLevel).addTo(routes);
         new ImportMarkRoutes(node.log(), node.core().local().store()).addTo(routes);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.command.NamespaceOperator;
 import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.http.Access;
@@ -53,7 +54,7 @@ public final class NamespaceRoutes {
             .orElse(false);
     private static final Param<String> V1_SHOW = Param.text("show", "With all, return only the namespace namespaceId.");
 
-    /** {@code quota} is a constant, and limits nothing. */
+    /** {@code quota} is a constant, and limits nothing. {@code configCount} counts what the caller may read. */
     @JsonInclude(JsonInclude.Include.ALWAYS)
     record Row(
             String namespace,
@@ -70,8 +71,10 @@ public final class NamespaceRoutes {
     private static final Format NEW = new Format(ServiceKey.DEFAULT_NAMESPACE, 1);
 
     private final NamespaceOperator namespaces;
+    private final AccessPolicy policy;
 
-    public NamespaceRoutes(NamespaceOperator namespaces) {
+    public NamespaceRoutes(NamespaceOperator namespaces, AccessPolicy policy) {
+        this.policy = policy;
         this.namespaces = namespaces;
     }
 
@@ -128,8 +131,8 @@ public final class NamespaceRoutes {
             return RecordJson.bare(namespaces.exists(params.get(CHECKED_ID.orElse(""))));
         }
         return "all".equals(params.get(V1_SHOW))
-                ? RecordJson.bare(find(params.get(ID.orElse("")), OLD))
-                : V1Result.success(list(OLD));
+                ? RecordJson.bare(find(call, params.get(ID.orElse("")), OLD))
+                : V1Result.success(list(call, OLD));
     }
 
     private Operation createV1Operation() {
@@ -230,7 +233,7 @@ public final class NamespaceRoutes {
     }
 
     private Response detail(HttpCall call, Format format) {
-        return RecordJson.success(find(call.params().get(ID_ARGUMENT), format));
+        return RecordJson.success(find(call, call.params().get(ID_ARGUMENT), format));
     }
 
     private Operation countOperation() {
@@ -254,42 +257,47 @@ public final class NamespaceRoutes {
     }
 
     private Operation listOperation(Routes routes, Format format) {
-        return Operation.of("Lists the namespaces.", routes.limited(call -> RecordJson.success(list(format))))
+        return Operation.of("Lists the namespaces.", routes.limited(call -> RecordJson.success(list(call, format))))
                 .returns(Row[].class);
     }
 
-    private List<Row> list(Format format) {
+    private List<Row> list(HttpCall call, Format format) {
         List<Row> rows = new ArrayList<>();
-        rows.add(find(ServiceKey.DEFAULT_NAMESPACE, format));
-        namespaces.all().forEach(namespace -> rows.add(row(namespace, format)));
+        rows.add(find(call, ServiceKey.DEFAULT_NAMESPACE, format));
+        namespaces.all().forEach(namespace -> rows.add(row(call, namespace, format)));
         for (String id : namespaces.unnamed()) {
             String content = namespaces.hasInstances(id) ? "instances" : "configuration";
-            rows.add(row(id, id, "not created, but has " + content, format.namedType()));
+            rows.add(row(call, id, id, "not created, but has " + content, format.namedType()));
         }
         return rows;
     }
 
-    private Row find(String id, Format format) {
+    private Row find(HttpCall call, String id, Format format) {
         if (id.isEmpty() || id.equals(ServiceKey.DEFAULT_NAMESPACE)) {
             return row(
-                    format.defaultId(), NamespaceOperator.DEFAULT.name(), NamespaceOperator.DEFAULT.description(), 0);
+                    call,
+                    format.defaultId(),
+                    NamespaceOperator.DEFAULT.name(),
+                    NamespaceOperator.DEFAULT.description(),
+                    0);
         }
         Namespace namespace = namespaces.find(id);
         if (namespace == null) {
             throw notFound(id);
         }
-        return row(namespace, format);
+        return row(call, namespace, format);
     }
 
     private static RegistryException notFound(String id) {
         return new RegistryException(ErrorCode.NAMESPACE_NOT_FOUND, "namespaceId [ " + id + " ] not exist");
     }
 
-    private Row row(Namespace namespace, Format format) {
-        return row(namespace.id(), namespace.name(), namespace.description(), format.namedType());
+    private Row row(HttpCall call, Namespace namespace, Format format) {
+        return row(call, namespace.id(), namespace.name(), namespace.description(), format.namedType());
     }
 
-    private Row row(String id, String name, String description, int type) {
-        return new Row(id, name, description.isEmpty() ? null : description, 200, namespaces.entries(id), type);
+    private Row row(HttpCall call, String id, String name, String description, int type) {
+        int entries = namespaces.entries(id, policy.readableEntries(call.caller()));
+        return new Row(id, name, description.isEmpty() ? null : description, 200, entries, type);
     }
 }

@@ -69,7 +69,7 @@ final class ProblemRoutes {
     private Response problems(HttpCall call) {
         List<Row> rows = new ArrayList<>();
         boolean readsEverything = policy.mayInspect(call.caller(), Resource.EVERYTHING)
-                && policy.mayListEntries(call.caller(), Resource.ALL);
+                && policy.mayInspect(call.caller(), Resource.entries(Resource.ALL));
         boolean administrator = policy.isAdministrator(call.caller());
         call.await(problems.everywhere()).stream()
                 .filter(report -> OF_CLUSTER.contains(report.problem().kind())

@@ -72,15 +72,15 @@ final class VisibleNamespaces {
 
     private Row row(Principal caller, String id, boolean counts) {
         Namespace named = namespaces.find(id);
-        boolean services = counts && policy.mayInspect(caller, Resource.namespace(id));
-        boolean entries = counts && policy.mayListEntries(caller, id);
+        boolean services = counts && policy.mayBrowse(caller, Resource.namespace(id));
+        boolean entries = counts && policy.mayBrowse(caller, Resource.entries(id));
         return new Row(
                 id,
                 named == null ? id : named.name(),
                 named == null ? "" : named.description(),
                 namespaces.exists(id),
-                services ? namespaces.services(id) : null,
-                services ? namespaces.instances(id) : null,
-                entries ? namespaces.entries(id) : null);
+                services ? namespaces.services(id, policy.readableServices(caller)) : null,
+                services ? namespaces.instances(id, policy.readableServices(caller)) : null,
+                entries ? namespaces.entries(id, policy.readableEntries(caller)) : null);
     }
 }

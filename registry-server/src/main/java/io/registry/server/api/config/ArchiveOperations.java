@@ -24,13 +24,13 @@ final class ArchiveOperations {
     }
 
     Operation exportOperation(Routes routes) {
-        return Operation.of("Exports entries as a zip archive.", routes.limited(this::export))
+        return Operation.of("Exports the entries that you may read as a zip archive.", routes.limited(this::export))
                 .params(ConfigSearch.EXPORT)
                 .returnsFile(ZIP);
     }
 
     Response export(HttpCall call) {
-        return search.export(call.params().get(ConfigSearch.EXPORT));
+        return search.export(call);
     }
 
     Operation importOperation(Routes routes) {

@@ -114,7 +114,7 @@ final class ConfigBatches {
         call.await(configuration.catchUp());
         Map<Long, ConfigKey> sources =
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
-        authorize(policy, call, Rule.INSPECT, sources.values());
+        authorizeUnnamed(policy, call, Rule.INSPECT, sources.values());
         Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
         long chars = 0;
         for (Copy copy : copies) {
@@ -163,7 +163,7 @@ final class ConfigBatches {
         String message = params.get(ConfigCalls.MESSAGE);
         call.await(configuration.catchUp());
         List<ConfigKey> keys = List.copyOf(configuration.keysOf(ids).values());
-        authorize(policy, call, Rule.OPERATE, keys);
+        authorizeUnnamed(policy, call, Rule.OPERATE, keys);
         String namespace = params.get(ConfigParams.NAMESPACE);
         boolean named = params.has(ConfigParams.TENANT) || params.has(ConfigParams.NAMESPACE_ID);
         for (ConfigKey key : keys) {
@@ -184,6 +184,19 @@ final class ConfigBatches {
                         "removal stopped with at least " + done + " of " + keys.size() + " entries removed; repeat it: "
                                 + e.getMessage());
             }
+        }
+    }
+
+    /** Like {@link #authorize}, for entries that the call did not name. The error names none that the caller may not read. */
+    static void authorizeUnnamed(AccessPolicy policy, HttpCall call, Rule rule, Collection<ConfigKey> keys) {
+        try {
+            authorize(policy, call, rule, keys);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.FORBIDDEN || keys.stream().allMatch(policy.readableEntries(call.caller()))) {
+                throw e;
+            }
+            throw new RegistryException(
+                    ErrorCode.FORBIDDEN, AccessPolicy.lacks(call.caller(), rule, "an entry that you may not read"));
         }
     }
 

@@ -58,9 +58,9 @@ public final class ConfigFeature implements Feature {
         listeners.addTo(routes);
         new CheckRoutes(node.configuration()).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
-        new VersionRoutes(node.configuration(), longTexts).addTo(routes);
+        new VersionRoutes(node.configuration(), longTexts, node.policy()).addTo(routes);
         new HistoryImportRoutes(calls).addTo(routes);
-        new RollbackRoutes(calls, rollbacks).addTo(routes);
+        new RollbackRoutes(calls, rollbacks, node.policy()).addTo(routes);
     }
 
     @Override

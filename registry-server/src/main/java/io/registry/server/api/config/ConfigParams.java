@@ -47,8 +47,7 @@ final class ConfigParams {
     };
 
     /** All entries of the namespace that a call names. */
-    static final Subject ALL_ENTRIES =
-            call -> Resource.of(new ConfigKey(call.params().get(NAMESPACE), Resource.ALL, Resource.ALL));
+    static final Subject ALL_ENTRIES = call -> Resource.entries(call.params().get(NAMESPACE));
 
     static final Param.Given<Boolean> CONSISTENT = Param.bool(
                     "consistent", "If true, shows every write that any member has acknowledged. This needs a majority.")

@@ -27,8 +27,8 @@ final class ConfigRoutes {
     private static final Response LEFT_OUT_V1 = Response.text(501, LEFT_OUT);
 
     private static final Access READ = Access.inspect(ConfigParams.ENTRY);
-    private static final Access READ_ALL = Access.inspect(ConfigParams.ALL_ENTRIES);
-    private static final Access LIST = READ_ALL.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
+    private static final Access BROWSE = Access.browse(EntryFilter.SUBJECT);
+    private static final Access LIST = BROWSE.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
     private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
 
     private final EntryOperations entries;
@@ -51,7 +51,7 @@ final class ConfigRoutes {
         this.lists = new ListOperations(
                 search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy));
         this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos));
-        this.gray = new GrayRoutes(calls, rollbacks, longTexts);
+        this.gray = new GrayRoutes(calls, rollbacks, longTexts, policy);
         this.polls = polls;
         this.rollbacks = rollbacks;
     }
@@ -108,9 +108,9 @@ final class ConfigRoutes {
     private void addV3Lists(Routes routes) {
         routes.under(List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"), LIST)
                 .get("", lists.listOperation(routes), Watch.LOCAL);
-        routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), READ_ALL)
+        routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), BROWSE)
                 .get("", archives.exportOperation(routes));
-        routes.under(ADMIN, READ_ALL)
+        routes.under(ADMIN, BROWSE)
                 .get("/batches", lists.batchesOperation(routes))
                 .get("/compare", lists.compareOperation(routes));
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)

@@ -20,16 +20,16 @@ import io.registry.server.http.Response;
 import io.registry.server.http.SortOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds entries, for a list, an export or batches. */
+/** Finds the entries that the caller may read, for a list, an export or batches. */
 final class ConfigSearch {
     private static final Map<String, Comparator<Map.Entry<ConfigKey, ConfigEntry>>> COLUMNS = Map.of(
             "dataId",
@@ -95,14 +95,11 @@ final class ConfigSearch {
         };
     }
 
-    /** Returns a page of {@link EntryRow}s, from the namespaces that the caller may read as a whole. */
+    /** Returns a page of {@link EntryRow}s. */
     Response list(HttpCall call, boolean withText) {
         ListQuery query = call.params().get(LIST);
-        Map<String, Boolean> readable = new HashMap<>();
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = configuration.all().entrySet().stream()
-                .filter(each -> readable.computeIfAbsent(
-                        each.getKey().namespace(), name -> policy.mayListEntries(call.caller(), name)))
-                .filter(query.filter().test())
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = query.filter()
+                .matches(configuration.all(), policy.readableEntries(call.caller()))
                 .toList();
         Page<Map.Entry<ConfigKey, ConfigEntry>> page = query.paging().of(SortOrder.apply(query.sort(), found, COLUMNS));
         long chars = page.pageItems().stream()
@@ -120,15 +117,16 @@ final class ConfigSearch {
                 .toBytes();
     }
 
-    private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter) {
+    private List<Map.Entry<ConfigKey, ConfigEntry>> findAll(EntryFilter filter, Predicate<ConfigKey> readable) {
         // An archive has no place for the namespace, so a pattern is rejected.
         ConfigNames.namespace(filter.namespace());
         configuration.checkComplete("more to export");
-        return configuration.all().entrySet().stream().filter(filter.test()).toList();
+        return filter.matches(configuration.all(), readable).toList();
     }
 
-    List<Batch> batches(EntryFilter filter) {
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter);
+    List<Batch> batches(HttpCall call) {
+        EntryFilter filter = call.params().get(EntryFilter.PARAMS);
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(filter, policy.readableEntries(call.caller()));
         if (found.size() > BATCHED_MAX) {
             throw ConfigArchive.invalid(
                     "entries that match", Integer.toString(found.size()), "at most " + BATCHED_MAX + "; add a filter");
@@ -156,13 +154,13 @@ final class ConfigSearch {
     }
 
     /** Returns the names of the gray releases whose entries match; one without a plain entry stands for that. */
-    private SortedMap<ConfigKey, List<String>> releases(EntryFilter filter) {
+    private SortedMap<ConfigKey, List<String>> releases(EntryFilter filter, Predicate<ConfigKey> readable) {
         SortedMap<ConfigKey, List<String>> names = new TreeMap<>();
         for (Map.Entry<ConfigKey, GrayRelease> each : configuration.gray().within(filter.namespace())) {
             ConfigKey key = each.getKey();
             ConfigEntry entry = Objects.requireNonNullElse(
                     configuration.get(key), each.getValue().entry());
-            if (filter.test().test(Map.entry(key, entry))) {
+            if (readable.test(key) && filter.test().test(Map.entry(key, entry))) {
                 names.computeIfAbsent(key, any -> new ArrayList<>())
                         .add(each.getValue().name());
             }
@@ -170,14 +168,16 @@ final class ConfigSearch {
         return names;
     }
 
-    Response export(ExportQuery query) {
+    Response export(HttpCall call) {
+        ExportQuery query = call.params().get(EXPORT);
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
         Set<Long> ids = query.filter().ids();
-        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter());
+        List<Map.Entry<ConfigKey, ConfigEntry>> found = findAll(query.filter(), readable);
         if (found.size() < ids.size()) {
             throw ConfigArchive.invalid(
                     "ids", found.size() + " of " + ids.size() + " found", "ids from a current list");
         }
-        byte[] zip = ConfigArchive.write(found, query.format(), releases(query.filter()));
+        byte[] zip = ConfigArchive.write(found, query.format(), releases(query.filter(), readable));
         return new Response(
                 200,
                 "application/zip",

@@ -1,6 +1,7 @@
 package io.registry.server.api.config;
 
 import io.registry.server.auth.Glob;
+import io.registry.server.auth.Resource;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -10,11 +11,13 @@ import io.registry.server.http.Input;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.Params;
+import io.registry.server.http.Subject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -25,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries that a list or an export asks for. Every parameter that is given narrows it, under any of its names.
  *
- * @param namespace a pattern, unless the search is accurate
+ * @param scope the names asked for, each of which may be a pattern
  * @param ids empty for any
  */
 record EntryFilter(
-        String namespace,
+        ConfigKey scope,
         Set<Long> ids,
         @Nullable String from,
         @Nullable String before,
@@ -111,6 +114,39 @@ record EntryFilter(
                             CRITERIA.stream().map(Criterion::param))
                     .toArray(Input[]::new));
 
+    static final Subject SUBJECT = call -> Resource.of(scope(call.params()));
+
+    String namespace() {
+        return scope.namespace();
+    }
+
+    /** Returns the entries that are readable and match, in order. It walks only what the exact names leave. */
+    Stream<Map.Entry<ConfigKey, ConfigEntry>> matches(
+            SortedMap<ConfigKey, ConfigEntry> all, Predicate<ConfigKey> readable) {
+        return range(all).entrySet().stream().filter(each -> readable.test(each.getKey()) && test.test(each));
+    }
+
+    private SortedMap<ConfigKey, ConfigEntry> range(SortedMap<ConfigKey, ConfigEntry> all) {
+        String namespace = scope.namespace();
+        String group = scope.group();
+        if (namespace.contains(Resource.ALL)) {
+            return all;
+        }
+        if (group.contains(Resource.ALL)) {
+            return ConfigKey.within(namespace, all);
+        }
+        return scope.dataId().contains(Resource.ALL)
+                ? all.subMap(new ConfigKey(namespace, group, ""), new ConfigKey(namespace, group + '\0', ""))
+                : all.subMap(scope, new ConfigKey(namespace, group, scope.dataId() + '\0'));
+    }
+
+    private static ConfigKey scope(Params params) {
+        return new ConfigKey(
+                params.get(ConfigParams.NAMESPACE),
+                params.text("group", params.text("groupName", Resource.ALL)),
+                params.text("dataId", Resource.ALL));
+    }
+
     private static List<Criterion> criteria(
             String description,
             Function<String, List<String>> split,
@@ -187,6 +223,6 @@ record EntryFilter(
                         .anyMatch(value -> wanted.stream().anyMatch(pattern -> fits.test(pattern, value))));
             }
         }
-        return new EntryFilter(namespace, ids, from, before, test);
+        return new EntryFilter(scope(params), ids, from, before, test);
     }
 }

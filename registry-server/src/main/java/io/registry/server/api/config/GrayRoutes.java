@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
@@ -27,6 +28,7 @@ import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Gray releases: {@code /v3/admin/cs/config/gray}, and Nacos's calls that read and end a beta. */
@@ -50,8 +52,10 @@ final class GrayRoutes {
     private final ConfigOperator configuration;
     private final Rollbacks rollbacks;
     private final LongTexts longTexts;
+    private final AccessPolicy policy;
 
-    GrayRoutes(ConfigCalls calls, Rollbacks rollbacks, LongTexts longTexts) {
+    GrayRoutes(ConfigCalls calls, Rollbacks rollbacks, LongTexts longTexts, AccessPolicy policy) {
+        this.policy = policy;
         this.calls = calls;
         this.rollbacks = rollbacks;
         this.configuration = calls.configuration();
@@ -61,7 +65,7 @@ final class GrayRoutes {
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/gray", READ)
                 .get("", readOperation(), Watch.LOCAL)
-                .with(Access.inspect(ConfigParams.ALL_ENTRIES))
+                .with(Access.browse(ConfigParams.ALL_ENTRIES))
                 .get("/list", listOperation(routes), Watch.LOCAL)
                 .with(WRITE)
                 .put("", putOperation())
@@ -117,7 +121,10 @@ final class GrayRoutes {
     }
 
     private Response list(HttpCall call) {
-        var releases = configuration.gray().within(call.params().get(ConfigParams.NAMESPACE));
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        var releases = configuration.gray().within(call.params().get(ConfigParams.NAMESPACE)).stream()
+                .filter(each -> readable.test(each.getKey()))
+                .toList();
         return ResultBody.success(PageBody.write(
                 call.params().get(PAGING).of(releases),
                 (each, body) -> body.rawValue(RecordJson.bytes(GrayRow.of(

@@ -24,14 +24,15 @@ final class ListOperations {
 
     Operation listOperation(Routes routes) {
         return Operation.of(
-                        "Lists entries, without their texts.",
+                        "Lists the entries that you may read, without their texts.",
                         search.consistentIfAsked(routes.limited(call -> ResultBody.success(search.list(call, false)))))
                 .params(ConfigSearch.LIST, ConfigParams.CONSISTENT)
                 .returns(Page.class, EntryRow.class);
     }
 
     Operation listWithTextsOperation(Routes routes) {
-        return Operation.of("Lists entries, with their texts.", routes.limited(this::listWithTexts))
+        return Operation.of(
+                        "Lists the entries that you may read, with their texts.", routes.limited(this::listWithTexts))
                 .params(ConfigSearch.LIST)
                 .returnsBare(Page.class, EntryRow.class);
     }
@@ -43,15 +44,14 @@ final class ListOperations {
     Operation batchesOperation(Routes routes) {
         return Operation.of(
                         "Divides the entries that match into batches that fit one export, clone or removal.",
-                        routes.limited(call ->
-                                RecordJson.success(search.batches(call.params().get(EntryFilter.PARAMS)))))
+                        routes.limited(call -> RecordJson.success(search.batches(call))))
                 .params(EntryFilter.PARAMS)
                 .returns(ConfigSearch.Batch[].class);
     }
 
     Operation compareOperation(Routes routes) {
         return Operation.of(
-                        "Compares the entries of two namespaces. Needs the permission to read both.",
+                        "Compares two namespaces, by the entries that you may read in both.",
                         routes.limited(comparison::compare))
                 .params(NamespaceComparison.QUERY)
                 .returns(NamespaceComparison.Report.class);

@@ -1,7 +1,6 @@
 package io.registry.server.api.config;
 
 import io.registry.server.auth.AccessPolicy;
-import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
@@ -20,12 +19,14 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the entries of two namespaces by their names, in one state of the store. The filter chooses among the entries
- * of the first namespace and those that only the other has.
+ * of the first namespace and those that only the other has. A name counts only if the caller may read it in both.
  */
 final class NamespaceComparison {
 
@@ -77,19 +78,25 @@ final class NamespaceComparison {
         Query query = call.params().get(QUERY);
         String here = ConfigNames.namespace(query.filter().namespace());
         String there = query.other();
-        ConfigBatches.authorize(policy, call, Rule.INSPECT, List.of(new ConfigKey(there, Resource.ALL, Resource.ALL)));
+        ConfigBatches.authorize(
+                policy, call, Rule.BROWSE, List.of(in(there, query.filter().scope())));
         configuration.checkComplete("more to compare");
-        Map<ConfigKey, ConfigEntry> all = configuration.all();
+        SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        Predicate<ConfigKey> inBoth = key -> readable.test(in(here, key)) && readable.test(in(there, key));
 
         Map<State, List<ConfigKey>> found = new EnumMap<>(State.class);
-        all.forEach((key, entry) -> {
-            boolean isHere = key.namespace().equals(here);
-            if (isHere || (key.namespace().equals(there) && !all.containsKey(in(here, key)))) {
-                ConfigKey name = in(here, key);
-                if (query.filter().test().test(Map.entry(name, entry))) {
-                    State state = isHere ? state(key, entry, all.get(in(there, key))) : State.ONLY_THERE;
-                    found.computeIfAbsent(state, any -> new ArrayList<>()).add(name);
-                }
+        query.filter().matches(all, inBoth).forEach(each -> {
+            State state = state(each.getKey(), each.getValue(), all.get(in(there, each.getKey())));
+            found.computeIfAbsent(state, any -> new ArrayList<>()).add(each.getKey());
+        });
+        ConfigKey.within(there, all).forEach((key, entry) -> {
+            ConfigKey name = in(here, key);
+            if (!all.containsKey(name)
+                    && inBoth.test(key)
+                    && query.filter().test().test(Map.entry(name, entry))) {
+                found.computeIfAbsent(State.ONLY_THERE, any -> new ArrayList<>())
+                        .add(name);
             }
         });
         Function<State, List<ConfigKey>> keys = state -> found.getOrDefault(state, List.of());

@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.audit.WriteOutcomes;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
 import io.registry.server.core.config.HistoryOperator;
 import io.registry.server.core.event.Failures;
@@ -27,6 +28,7 @@ import io.registry.server.http.Watch;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +77,10 @@ final class RollbackRoutes {
     private final HistoryOperator history;
     private final ConfigCalls calls;
     private final Rollbacks rollbacks;
+    private final AccessPolicy policy;
 
-    RollbackRoutes(ConfigCalls calls, Rollbacks rollbacks) {
+    RollbackRoutes(ConfigCalls calls, Rollbacks rollbacks, AccessPolicy policy) {
+        this.policy = policy;
         this.history = calls.configuration().history();
         this.calls = calls;
         this.rollbacks = rollbacks;
@@ -85,7 +89,7 @@ final class RollbackRoutes {
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
                 .post("/rollback", Rollbacks.offer(rollBackOperation(), rollbacks::rollBack))
-                .with(Access.inspect(ConfigParams.ALL_ENTRIES))
+                .with(Access.browse(ConfigParams.ALL_ENTRIES))
                 .get("/deleted", deletedOperation(routes), Watch.LOCAL)
                 .with(Access.inspect(REWOUND))
                 .get("/rewind", previewOperation(routes))
@@ -147,8 +151,12 @@ final class RollbackRoutes {
 
     private Response deleted(HttpCall call) {
         Params params = unfiltered(call);
-        return ResultBody.success(VersionRow.page(
-                params.get(VersionRoutes.PAGING).of(history.deleted(params.get(ConfigParams.NAMESPACE)))));
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        var deleted = history.deleted(params.get(ConfigParams.NAMESPACE)).stream()
+                .filter(version -> readable.test(version.key()))
+                .toList();
+        return ResultBody.success(
+                VersionRow.page(params.get(VersionRoutes.PAGING).of(deleted)));
     }
 
     private Operation previewOperation(Routes routes) {

@@ -38,8 +38,9 @@ final class V1ConfigOperations {
             "With ids, removes the entries that ids names. Any other value removes the one entry that the call names.");
 
     static final Access GET_ACCESS = Access.inspect(
-                    call -> (Get.of(call) == Get.ENTRY ? ConfigParams.ENTRY : ConfigParams.ALL_ENTRIES).of(call))
+                    call -> (Get.of(call) == Get.ENTRY ? ConfigParams.ENTRY : EntryFilter.SUBJECT).of(call))
             .except(call -> !readsOneText(call), Rule.INSPECT)
+            .except(call -> Get.of(call) != Get.ENTRY, Rule.BROWSE)
             .except(call -> Get.of(call) == Get.LIST && EntryFilter.spansNamespaces(call), Rule.PER_ITEM);
     static final Access POST_ACCESS = Access.configure(
                     call -> (Post.of(call) == Post.IMPORT ? ConfigImport.TARGET : ConfigParams.ENTRY).of(call))

@@ -2,6 +2,7 @@ package io.registry.server.api.config;
 
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.HistoryOperator;
@@ -27,6 +28,7 @@ import io.registry.server.http.Routes;
 import io.registry.server.http.Watch;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Nacos's calls under {@code cs/history}, which read the versions of an entry. A call is authorized for the entry that it
@@ -48,10 +50,10 @@ final class VersionRoutes {
     private static final String ONE =
             "Returns a version: the first text of an entry, or the text before a change or deletion.";
     private static final String PREVIOUS = "Returns the newest version of an entry.";
-    private static final String ENTRIES = "Lists all entries of a namespace, without their texts.";
+    private static final String ENTRIES = "Lists the entries of a namespace that you may read, without their texts.";
 
     private static final Access READ = Access.inspect(ConfigParams.ENTRY);
-    private static final Access READ_ALL = Access.inspect(ConfigParams.ALL_ENTRIES);
+    private static final Access BROWSE = Access.browse(ConfigParams.ALL_ENTRIES);
 
     /** What the API versions answer in their own ways. */
     private enum Api {
@@ -82,8 +84,10 @@ final class VersionRoutes {
     private final ConfigOperator configuration;
     private final HistoryOperator history;
     private final LongTexts longTexts;
+    private final AccessPolicy policy;
 
-    VersionRoutes(ConfigOperator configuration, LongTexts longTexts) {
+    VersionRoutes(ConfigOperator configuration, LongTexts longTexts, AccessPolicy policy) {
+        this.policy = policy;
         this.configuration = configuration;
         this.history = configuration.history();
         this.longTexts = longTexts;
@@ -99,7 +103,7 @@ final class VersionRoutes {
         routes.under("/v1/cs/history", READ)
                 .get("", readV1Operation())
                 .get("/previous", previous(Api.V1).returnsBare(VersionRow.class))
-                .with(READ_ALL)
+                .with(BROWSE)
                 .get("/configs", entriesV1Operation(routes));
     }
 
@@ -109,7 +113,7 @@ final class VersionRoutes {
                 .get("", versionOperation(api))
                 .get("/detail", diffOperation(api))
                 .get("/previous", orNull(api, previous(api).returns(VersionRow.class)))
-                .with(READ_ALL)
+                .with(BROWSE)
                 .get("/configs", entriesOperation(routes));
     }
 
@@ -222,8 +226,9 @@ final class VersionRoutes {
     private Utf8Json entries(HttpCall call) {
         String namespace = ConfigNames.namespace(call.params().get(ConfigParams.NAMESPACE));
         Utf8Json body = new Utf8Json(1024).beginArray();
-        configuration.all().forEach((key, entry) -> {
-            if (key.namespace().equals(namespace)) {
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        ConfigKey.within(namespace, configuration.all()).forEach((key, entry) -> {
+            if (readable.test(key)) {
                 PageBody.checkRoom(body, PageBody.BYTES_MAX, "a page of /v3/admin/cs/config/list");
                 body.rawValue(RecordJson.bytes(EntryRow.of(key, entry, false)));
             }

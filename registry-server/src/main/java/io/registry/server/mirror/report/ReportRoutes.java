@@ -120,8 +120,8 @@ public final class ReportRoutes {
                 unreachable.add(result.member().http());
             }
         }
-        boolean namesEntries =
-                policy.mayListEntries(call.caller(), Objects.requireNonNullElse(query.namespace(), Resource.ALL));
+        boolean namesEntries = policy.mayInspect(
+                call.caller(), Resource.entries(Objects.requireNonNullElse(query.namespace(), Resource.ALL)));
         return RecordJson.success(report(parts, query, namesEntries), unreachable);
     }
 

@@ -250,7 +250,7 @@ class AccessDecisionsTest {
                                 "accessToken",
                                 token)))
                 .extracting(Response::statusCode)
-                .containsExactly(200, 404, 403, 403, 403);
+                .containsExactly(200, 404, 403, 400, 403);
         assertThat(admin.get("/v1/cs/configs?dataId=mine&group=H").ok()).isEqualTo("own");
         assertThat(admin.get("/v2/cs/history/list?dataId=mine&group=H").ok()).contains("\"srcUser\":\"nacos\"");
     }

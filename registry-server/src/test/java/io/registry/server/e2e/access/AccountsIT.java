@@ -151,7 +151,7 @@ class AccountsIT {
                 .contains("{\"role\":\"rw\",\"resource\":\":*:*\",\"action\":\"rw\"}");
         Response refused = call("GET", "/v3/auth/user/list", "", token("bob", "Bob-1"));
         assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("Code: 403, Message: authorization failed!.");
+        assertThat(refused.body()).contains("Code: 403, Message: authorization failed! (missing role: ROLE_ADMIN).");
         Response unsaid = call("GET", "/v3/auth/user/list", "", null);
         assertThat(unsaid.body()).contains("Code: 401, Message: user not found!");
         assertThat(call("DELETE", "/v3/auth/user?username=nacos", "", admin).body())

@@ -59,7 +59,7 @@ class ConfigAccessIT {
                             status(server, "POST", own),
                             status(server, "POST", own + "&import=true"),
                             status(server, "GET", own + "&export=true")))
-                    .containsExactly(200, 403, 403);
+                    .containsExactly(200, 403, 200);
             callsAcrossNamespacesStayWithinThePermissions(server, token);
 
             http.delete("/v1/auth/permissions", permission).ok();
@@ -90,13 +90,14 @@ class ConfigAccessIT {
                         alice.apply(clone + "dev", "[{\"cfgId\":" + own + "}]"),
                         alice.apply(clone + "&import=true", ""),
                         alice.apply(remove + own + "," + readable, ""),
-                        alice.apply("GET /v1/cs/configs?search=blur&tenant=*&exportV2=true", "")))
+                        alice.apply("GET /v1/cs/configs?search=blur&tenant=prod&exportV2=true", "")))
                 .extracting(Response::statusCode)
                 .containsOnly(403);
         assertThat(http.get("/v3/admin/cs/config/list").ok()).contains("own").doesNotContain("readable");
         assertThat(status(server, "GET", "?search=blur&tenant=*")).isEqualTo(403);
         assertThat(alice.apply("GET /v1/cs/configs?search=blur&tenant=*", "").body())
-                .contains("\"totalCount\":1,", "readable");
+                .contains("\"totalCount\":3,", "readable")
+                .doesNotContain("secret");
 
         try (ConfigClient listener =
                 new ConfigClient(ConfigClient.on(server, "").connection(), "OTHER", administratorToken(http))) {

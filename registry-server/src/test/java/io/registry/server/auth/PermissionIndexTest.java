@@ -1,0 +1,32 @@
+package io.registry.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PermissionIndexTest {
+
+    private static final List<String> NAMES = List.of("*", "a", "ab", "abb", "b", "a*", "ab*", "*b", "a*b", "*a*");
+
+    @Test
+    void allowsExactlyWhatOneOfItsPermissionsAllows() {
+        Random random = new Random(1);
+        Supplier<String> name = () -> NAMES.get(random.nextInt(NAMES.size()));
+        for (int round = 0; round < 2_000; round++) {
+            List<PermissionPattern> permissions = Stream.generate(() -> PermissionPattern.of(
+                            new Resource(name.get(), name.get(), name.get(), random.nextBoolean()).toString(),
+                            random.nextBoolean() ? "r" : "w"))
+                    .limit(random.nextInt(60))
+                    .toList();
+            Resource resource = new Resource(name.get(), name.get(), name.get(), random.nextBoolean());
+
+            assertThat(PermissionIndex.of(permissions).allows(Verb.DISCOVER, resource))
+                    .as("round %d", round)
+                    .isEqualTo(permissions.stream().anyMatch(each -> each.allows(Verb.DISCOVER, resource)));
+        }
+    }
+}
