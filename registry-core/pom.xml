@@ -38,7 +38,7 @@
       <artifactId>pcollections</artifactId>
     </dependency>
     <dependency>
-      <!-- Only for its weak interner and a hash for it. -->
+      <!-- For caches, hashes and a weak interner. -->
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
       <version>${guava.version}</version>

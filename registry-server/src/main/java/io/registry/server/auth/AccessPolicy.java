@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
@@ -40,7 +42,7 @@ public final class AccessPolicy {
     private static final String UNCONFIRMED = NOT_ALLOWED
             + " An API token has ROLE_ADMIN from a group only while the last login of its user lasts (expected: a new login)";
 
-    private static final int CACHED_MAX = 16_384;
+    private static final int CACHED_MAX = 32_768;
 
     private final PersistentStore store;
     private final Authenticator authenticator;
@@ -52,9 +54,10 @@ public final class AccessPolicy {
     private final LongAdder refused = new LongAdder();
 
     /** Replaced as a whole when the accounts change. */
-    private volatile RightsCache rightsCache = new RightsCache(Accounts.NONE, new VerifiedCache<>(CACHED_MAX));
+    private volatile RightsCache rightsCache = new RightsCache(
+            Accounts.NONE, CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build());
 
-    private record RightsCache(Accounts accounts, VerifiedCache<Standing, Rights> byCaller) {}
+    private record RightsCache(Accounts accounts, Cache<Standing, Rights> byCaller) {}
 
     /** A caller, and whether it is an API token whose user {@link SourceRules#needsConfirmation}. */
     public record Standing(Principal caller, boolean unconfirmed) {}
@@ -386,11 +389,12 @@ public final class AccessPolicy {
         Accounts accounts = store.state().accounts();
         RightsCache now = rightsCache;
         if (!accounts.hasRightsOf(now.accounts())) {
-            now = new RightsCache(accounts, new VerifiedCache<>(CACHED_MAX));
+            now = new RightsCache(
+                    accounts, CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build());
             rightsCache = now;
         }
         Standing standing = standing(caller);
-        Rights rights = now.byCaller().get(standing);
+        Rights rights = now.byCaller().getIfPresent(standing);
         if (rights == null) {
             Account account = accounts.user(caller.name());
             if (account != null && standing.unconfirmed()) {

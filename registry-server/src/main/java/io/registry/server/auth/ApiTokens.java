@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.server.auth.Authenticator.Identity;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.persistent.PersistentStore;
@@ -33,13 +35,14 @@ public final class ApiTokens {
     private static final int ID_LENGTH = 16;
     private static final int RANDOM_BYTES = 24;
     private static final Pattern FORM = Pattern.compile(PREFIX + "[0-9a-f]{" + 2 * RANDOM_BYTES + "}");
-    private static final int CACHED_MAX = 8_192;
+    private static final int CACHED_MAX = 16_384;
 
     private final PersistentStore store;
     private final LongSupplier wallMillis;
 
     /** Maps the text of a token to its id. */
-    private final VerifiedCache<String, String> verified = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, String> verified =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** The last use on this member, by id. */
     private final Map<String, AtomicLong> uses = new ConcurrentHashMap<>();
@@ -77,7 +80,7 @@ public final class ApiTokens {
     /** Returns the stored token with this text, even if it has expired. */
     @Nullable
     ApiToken find(String text) {
-        String id = verified.get(text);
+        String id = verified.getIfPresent(text);
         if (id != null) {
             return stored(id);
         }

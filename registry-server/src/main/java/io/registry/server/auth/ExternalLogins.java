@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.Authenticator.Identity;
@@ -52,7 +54,7 @@ public final class ExternalLogins implements SourceRules {
     private static final Duration CONFIRM_MAX = Duration.ofSeconds(1);
 
     private static final Duration STORE_MAX = Duration.ofSeconds(10);
-    private static final int CACHED_CHARS_MAX = 4 << 20;
+    private static final int CACHED_CHARS_MAX = 8 << 20;
 
     /** A token is looked up by the end of its signature, because hashing all of it would slow every call. */
     private static final int KEY_CHARS = 24;
@@ -76,10 +78,13 @@ public final class ExternalLogins implements SourceRules {
     private final List<SourceWatch> watches = new CopyOnWriteArrayList<>();
 
     /** Who has lately sent a JWT to this member, by id. */
-    private final VerifiedCache<String, Subject> subjects = new VerifiedCache<>(8_192);
+    private final Cache<String, Subject> subjects =
+            CacheBuilder.newBuilder().maximumSize(16_384).build();
 
-    private final VerifiedCache<String, Verified> verified =
-            new VerifiedCache<>(CACHED_CHARS_MAX, each -> each.token().length());
+    private final Cache<String, Verified> verified = CacheBuilder.newBuilder()
+            .maximumWeight(CACHED_CHARS_MAX)
+            .weigher((String key, Verified each) -> each.token().length())
+            .build();
 
     private volatile @Nullable LoginSource passwordSource;
     private volatile @Nullable LoginSource tokenSource;
@@ -129,7 +134,7 @@ public final class ExternalLogins implements SourceRules {
     }
 
     Stream<Subject> subjects() {
-        return subjects.values();
+        return subjects.asMap().values().stream();
     }
 
     long nowMillis() {
@@ -259,7 +264,7 @@ public final class ExternalLogins implements SourceRules {
             return own.check(token, loginInGrace);
         }
         LongPredicate inGrace = end -> call.ofClient() && isInGrace(source.name(), true, end);
-        Verified before = verified.get(key(token));
+        Verified before = verified.getIfPresent(key(token));
         if (before != null
                 && before.token().equals(token)
                 && (nowMillis() < before.bearer().endMillis()
@@ -292,7 +297,7 @@ public final class ExternalLogins implements SourceRules {
                     name,
                     new Principal.Proof(
                             source.name(), user.id(), Set.copyOf(roles), bearer.issuedMillis(), bearer.endMillis())));
-            Subject before = subjects.get(user.id());
+            Subject before = subjects.getIfPresent(user.id());
             subjects.put(
                     user.id(),
                     new Subject(

@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import java.time.Duration;
@@ -49,7 +51,8 @@ final class LoginLimits {
     private final LoginRateLimiter comparisons;
 
     /** The pairs of network and user with a successful login. */
-    private final VerifiedCache<String, Boolean> known = new VerifiedCache<>(8_192);
+    private final Cache<String, Boolean> known =
+            CacheBuilder.newBuilder().maximumSize(16_384).build();
 
     LoginLimits(LongSupplier nanos) {
         this.byBoth = new LoginRateLimiter(10_000, 10, Duration.ofSeconds(6), nanos);
@@ -82,7 +85,7 @@ final class LoginLimits {
     }
 
     private boolean isKnown(Caller caller) {
-        return known.get(caller.both()) != null;
+        return known.getIfPresent(caller.both()) != null;
     }
 
     private List<Bucket> buckets(Caller caller) {

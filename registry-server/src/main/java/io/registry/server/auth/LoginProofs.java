@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.account.VerifyingKey;
 import io.registry.server.storage.SigningKeyPair;
@@ -22,10 +24,12 @@ final class LoginProofs {
     /** Part of the format of tokens. */
     private static final Duration PERIOD = Duration.ofMinutes(5);
 
-    private static final int CACHED_MAX = 1_024;
+    private static final int CACHED_MAX = 2_048;
 
-    private final VerifiedCache<Signed, String> made = new VerifiedCache<>(CACHED_MAX);
-    private final VerifiedCache<Checked, Boolean> valid = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<Signed, String> made =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
+    private final Cache<Checked, Boolean> valid =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     private record Signed(SigningKey key, String message) {}
 
@@ -34,7 +38,7 @@ final class LoginProofs {
     /** Returns the proof in Base64 for URLs. */
     String make(SigningKey key, String user, String version, long endSeconds) {
         Signed signed = new Signed(key, message(user, version, endSeconds));
-        String proof = made.get(signed);
+        String proof = made.getIfPresent(signed);
         if (proof == null) {
             byte[] signature = new SigningKeyPair(key).sign(signed.message().getBytes(StandardCharsets.UTF_8));
             proof = Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
@@ -46,7 +50,7 @@ final class LoginProofs {
     /** The proof must be in Base64 for URLs. */
     boolean verifies(VerifyingKey key, String user, String version, long endSeconds, String proof) {
         Checked checked = new Checked(key, message(user, version, endSeconds), proof);
-        if (valid.get(checked) != null) {
+        if (valid.getIfPresent(checked) != null) {
             return true;
         }
         boolean verifies = SigningKeyPair.verifies(

@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.LoginLimits.Caller;
@@ -39,7 +41,7 @@ public final class Logins implements Authenticator {
     public static final String WRONG_LOGIN = UNKNOWN + " Wrong user name or password"
             + " (expected: a user that the administrator has made; a client needs none where no login is asked for)";
 
-    private static final int CACHED_MAX = 8_192;
+    private static final int CACHED_MAX = 16_384;
     private static final int NAME_MAX = 256;
     private static final int SALT_BYTES = 16;
 
@@ -59,16 +61,20 @@ public final class Logins implements Authenticator {
     private final ExternalPasswords externalPasswords;
 
     /** Maps the salted digest of a name and password to the stored hash that they matched. */
-    private final VerifiedCache<String, String> verified = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, String> verified =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** Maps the same digest to the stored hash that they did not match. */
-    private final VerifiedCache<String, String> rejected = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, String> rejected =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** Maps a network and digest that have used an attempt to the stored hash of that time. */
-    private final VerifiedCache<String, String> charged = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, String> charged =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** The pairs of network and user whose failure has been logged. */
-    private final VerifiedCache<String, Boolean> loggedFailures = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, Boolean> loggedFailures =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     private final SharedChecks<Boolean> checks =
             new SharedChecks<>(64, "too many logins are in progress, please try again later!");
@@ -159,7 +165,7 @@ public final class Logins implements Authenticator {
 
     /** Logs once per user and network, because a misconfigured application retries forever. */
     private void logFailure(String user, String address, Caller caller, String reason) {
-        if (loggedFailures.get(caller.both()) == null) {
+        if (loggedFailures.getIfPresent(caller.both()) == null) {
             loggedFailures.put(caller.both(), true);
             LOG.warn(
                     "login refused, wrong user name or password: user={} address={}{}",
@@ -188,7 +194,7 @@ public final class Logins implements Authenticator {
 
     /** Returns whether the digest has yet to be compared with the user's current password. */
     private boolean isUndecided(String user, String digest) {
-        return verified(user, digest) == null && !hash(present(user)).equals(rejected.get(digest));
+        return verified(user, digest) == null && !hash(present(user)).equals(rejected.getIfPresent(digest));
     }
 
     private static String hash(@Nullable Account account) {
@@ -204,7 +210,7 @@ public final class Logins implements Authenticator {
     /** Returns the account if the digest was verified against its current password. */
     private @Nullable Account verified(String user, String digest) {
         Account now = present(user);
-        return now != null && now.passwordHash().equals(verified.get(digest)) ? now : null;
+        return now != null && now.passwordHash().equals(verified.getIfPresent(digest)) ? now : null;
     }
 
     /**
@@ -215,7 +221,7 @@ public final class Logins implements Authenticator {
         Account account = present(user);
         String hash = hash(account);
         String guess = caller.network() + " " + digest;
-        Charge attempt = hash.equals(charged.get(guess)) ? Charge.NONE : limits.takeAttempt(caller);
+        Charge attempt = hash.equals(charged.getIfPresent(guess)) ? Charge.NONE : limits.takeAttempt(caller);
         charged.put(guess, hash);
 
         Charge comparison = limits.takeComparison(caller);

@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.server.auth.LoginSource.RefusedException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.Account;
@@ -56,7 +58,7 @@ public final class PasswordMemory {
     /** Enough to tell a user's passwords apart, and too few to identify one. */
     private static final int PASSWORD_DIGITS = 5;
 
-    private static final int CACHED_MAX = 8_192;
+    private static final int CACHED_MAX = 16_384;
 
     /**
      * An account, as the directory shows it before a bind.
@@ -114,16 +116,20 @@ public final class PasswordMemory {
     private final LongSupplier nanos;
 
     /** By the digest of a name, as it was typed, and a password. */
-    private final VerifiedCache<String, Verdict> verdicts = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, Verdict> verdicts =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** The last verdict that has accepted any spelling of a name. */
-    private final VerifiedCache<String, Verdict> acceptedByName = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, Verdict> acceptedByName =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** Only {@link #update} uses it, under the lock, because even a read could bring an earlier value back. */
-    private final VerifiedCache<String, List<Right>> rightById = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, List<Right>> rightById =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     private final Lock lock = new ReentrantLock();
-    private final VerifiedCache<Mark, Refusals> refusals = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<Mark, Refusals> refusals =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
     /** The consumers pass a mark to {@link #markWrong} and {@link #markRight} on the other members. */
     public PasswordMemory(Consumer<Mark> tellWrong, Consumer<Mark> tellRight, LongSupplier nanos) {
@@ -139,7 +145,7 @@ public final class PasswordMemory {
                 .anyMatch(right -> right.is(digest)
                         && entry.exact()
                         && right.entry().failures().containsAll(entry.failures()));
-        Refusals past = refusals.get(Mark.of(entry, password));
+        Refusals past = refusals.getIfPresent(Mark.of(entry, password));
         if (!harmless && past != null && isWithin(WRONG_FOR, past.lastNanos())) {
             update(
                     entry.id(),
@@ -150,7 +156,7 @@ public final class PasswordMemory {
 
     /** Does the same for the account that searches. */
     public void beforeReaderBind(Entry entry, String password) throws RefusedException {
-        Refusals past = refusals.get(Mark.of(entry, password));
+        Refusals past = refusals.getIfPresent(Mark.of(entry, password));
         if (past != null && isWithin(past.readerPause(), past.lastNanos())) {
             throw paused(past.readerPause());
         }
@@ -163,7 +169,7 @@ public final class PasswordMemory {
 
     /** Returns whether the directory's last word on a password was that it is wrong, however long ago. */
     public boolean wasWrong(Entry entry, String password) {
-        return refusals.get(Mark.of(entry, password)) != null;
+        return refusals.getIfPresent(Mark.of(entry, password)) != null;
     }
 
     /** Records a successful bind. That of an administrator's {@code test} also ends a pause that only others know of. */
@@ -203,13 +209,13 @@ public final class PasswordMemory {
     }
 
     public void markWrong(Mark mark) {
-        Refusals past = refusals.get(mark);
+        Refusals past = refusals.getIfPresent(mark);
         long now = nanos.getAsLong();
         refusals.put(mark, new Refusals(past == null ? now : past.firstNanos(), now));
     }
 
     public void markRight(Mark mark) {
-        refusals.remove(mark);
+        refusals.invalidate(mark);
     }
 
     private boolean isWithin(Duration time, long sinceNanos) {
@@ -219,7 +225,7 @@ public final class PasswordMemory {
     private List<Right> update(String id, UnaryOperator<Stream<Right>> change) {
         lock.lock();
         try {
-            List<Right> before = Objects.requireNonNullElse(rightById.get(id), List.of());
+            List<Right> before = Objects.requireNonNullElse(rightById.getIfPresent(id), List.of());
             List<Right> after =
                     change.apply(before.stream()).limit(PASSWORDS_MAX).toList();
             if (!after.equals(before)) {
@@ -245,12 +251,12 @@ public final class PasswordMemory {
 
     @Nullable
     Verdict verdict(String digest) {
-        return verdicts.get(digest);
+        return verdicts.getIfPresent(digest);
     }
 
     @Nullable
     Verdict lastAccepted(String name) {
-        return acceptedByName.get(name);
+        return acceptedByName.getIfPresent(name);
     }
 
     /** Returns whether a verdict is too young to ask the directory again. */

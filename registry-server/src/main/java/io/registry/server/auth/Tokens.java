@@ -1,5 +1,7 @@
 package io.registry.server.auth;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
@@ -44,7 +46,7 @@ public final class Tokens {
     static final String EXPIRED = RegistryEvent.Refused.EXPIRED;
 
     private static final int LENGTH_MAX = 2_048;
-    private static final int CACHED_MAX = 8_192;
+    private static final int CACHED_MAX = 16_384;
     private static final int VERSION_BYTES = 8;
 
     private static final Pattern HEADER = Pattern.compile("\\{\"alg\":\"HS256\",\"kid\":\"([\\w-]{1,64})\"}");
@@ -61,7 +63,8 @@ public final class Tokens {
     private final Duration life;
     private final LongSupplier wallMillis;
     private final long startedAtMillis;
-    private final VerifiedCache<String, Verified> verified = new VerifiedCache<>(CACHED_MAX);
+    private final Cache<String, Verified> verified =
+            CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
     private final LoginProofs proofs = new LoginProofs();
 
     /** {@code keyHolds} says whether the key that verified the token is still accepted at a time. */
@@ -159,7 +162,7 @@ public final class Tokens {
         if (ApiTokens.hasPrefix(token)) {
             return apiTokens.use(apiTokens.find(token));
         }
-        Verified before = verified.get(token);
+        Verified before = verified.getIfPresent(token);
         if (before != null && isStillValid(before)) {
             Principal.Token source = before.identity().principal().token();
             return source == null ? before.identity() : apiTokens.use(apiTokens.stored(source.id()));

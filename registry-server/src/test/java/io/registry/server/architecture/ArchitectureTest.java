@@ -168,8 +168,11 @@ class ArchitectureTest {
                                 "javax.naming..",
                                 "org.slf4j..",
                                 "org.pcollections..",
+                                "com.google.common.cache",
                                 "com.google.common.collect",
                                 "com.google.common.hash",
+                                "com.google.common.io",
+                                "com.google.common.util.concurrent",
                                 "org.jspecify..")
                         .as("the core is plain Java"),
                 protobuf(CODECS),

@@ -1,16 +1,15 @@
 package io.registry.server.core.config;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts.Served;
 import io.registry.server.core.model.config.GrayRule;
-import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +30,18 @@ public final class EncodedTexts<T> {
 
     private record Key(ConfigKey entry, @Nullable String grayName, Enum<?> form) {}
 
-    private final long bytesMax;
-    private final ToIntFunction<T> size;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Cache<Key, Slot<T>> slots;
 
-    /** The least recently read comes first. */
-    private final Map<Key, Slot> slots = new LinkedHashMap<>(16, 0.75f, true);
-
-    private long bytes;
-
-    /** {@code size} gives the bytes of a response's body. */
+    /** {@code size} gives the bytes of a response's body. One that exceeds the limit by itself is kept alone. */
     public EncodedTexts(long bytesMax, ToIntFunction<T> size) {
-        this.bytesMax = bytesMax;
-        this.size = size;
+        slots = CacheBuilder.newBuilder()
+                // Each segment would get only its part of the limit.
+                .concurrencyLevel(1)
+                .softValues()
+                .maximumWeight(bytesMax)
+                .weigher((Key key, Slot<T> slot) ->
+                        (int) Math.min(bytesMax, SLOT_BYTES + size.applyAsInt(slot.response)))
+                .build();
     }
 
     /** Returns the cached or a new response. The result of {@code encode} may depend only on the other arguments. */
@@ -53,74 +51,31 @@ public final class EncodedTexts<T> {
         }
         GrayRule rule = served.rule();
         Key key = new Key(entry, rule == null ? null : rule.name(), form);
-        Slot slot = slot(key, served);
-        slot.encoding.lock();
-        try {
-            T response = slot.response == null ? null : slot.response.get();
-            if (response == null) {
-                response = encode.get();
-                slot.response = new SoftReference<>(response);
-                resize(key, slot, size.applyAsInt(response));
+        while (true) {
+            Slot<T> slot;
+            try {
+                slot = slots.get(key, () -> new Slot<>(served, encode.get()));
+            } catch (ExecutionException | UncheckedExecutionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
             }
-            return response;
-        } finally {
-            slot.encoding.unlock();
-        }
-    }
-
-    private Slot slot(Key key, Served served) {
-        lock.lock();
-        try {
-            Slot slot = slots.get(key);
-            if (slot == null || !slot.isFor(served)) {
-                bytes -= slot == null ? 0 : slot.countedBytes;
-                slot = new Slot(served);
-                slots.put(key, slot);
-                resize(key, slot, 0);
+            if (slot.isFor(served)) {
+                return slot.response;
             }
-            return slot;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Counts a slot unless it was dropped meanwhile, and drops others to make room for it. */
-    private void resize(Key key, Slot slot, int bodyBytes) {
-        lock.lock();
-        try {
-            if (!slot.equals(slots.get(key))) {
-                return;
-            }
-            bytes -= slot.countedBytes;
-            slot.countedBytes = SLOT_BYTES + bodyBytes;
-            bytes += slot.countedBytes;
-            Iterator<Slot> oldest = slots.values().iterator();
-            while (bytes > bytesMax && slots.size() > 1) {
-                bytes -= oldest.next().countedBytes;
-                oldest.remove();
-            }
-        } finally {
-            lock.unlock();
+            slots.asMap().remove(key, slot);
         }
     }
 
     /** The response for one version. It does not retain the entry, whose text it does not count. */
-    private final class Slot {
-
+    private static final class Slot<T> {
         private final WeakReference<ConfigEntry> entry;
         private final String type;
         private final long changedMillis;
         private final boolean beta;
         private final @Nullable String tag;
-        private final ReentrantLock encoding = new ReentrantLock();
+        private final T response;
 
-        /** Guarded by {@link #encoding}. */
-        private @Nullable SoftReference<T> response;
-
-        /** Guarded by the lock of the cache. */
-        private int countedBytes;
-
-        Slot(Served served) {
+        Slot(Served served, T response) {
+            this.response = response;
             entry = new WeakReference<>(served.entry());
             type = served.type();
             changedMillis = served.changedMillis();

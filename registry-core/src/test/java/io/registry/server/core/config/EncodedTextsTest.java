@@ -51,6 +51,14 @@ class EncodedTextsTest {
     }
 
     @Test
+    void aResponseBeyondTheLimitIsStillShared() {
+        ConfigKey key = new ConfigKey("public", "G", "large");
+
+        assertThat(cache.get(key, first, Form.PLAIN, () -> new byte[400_000]))
+                .isSameAs(cache.get(key, first, Form.PLAIN, () -> new byte[400_000]));
+    }
+
+    @Test
     void beyondTheLimitTheLeastRecentlyReadIsDropped() {
         byte[] a = read("a", first, Form.PLAIN);
         byte[] b = read("b", first, Form.PLAIN);
