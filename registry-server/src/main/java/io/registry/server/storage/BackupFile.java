@@ -1,6 +1,6 @@
 package io.registry.server.storage;
 
-import io.registry.server.codec.CountingStream;
+import com.google.common.io.CountingOutputStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.VerifyingKey;
@@ -101,11 +101,11 @@ public record BackupFile(
     }
 
     private static long headerBytes(BackupSource source) throws IOException {
-        CountingStream counting = new CountingStream();
+        CountingOutputStream counting = new CountingOutputStream(OutputStream.nullOutputStream());
         DataOutputStream header = new DataOutputStream(counting);
         header.writeUTF(source.cluster());
         header.writeUTF(source.node());
-        return 3L * Long.BYTES + Integer.BYTES + counting.count();
+        return 3L * Long.BYTES + Integer.BYTES + counting.getCount();
     }
 
     /** Encodes the state to measure its size. */

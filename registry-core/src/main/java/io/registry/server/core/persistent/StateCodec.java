@@ -1,6 +1,6 @@
 package io.registry.server.core.persistent;
 
-import io.registry.server.codec.CountingStream;
+import com.google.common.io.CountingOutputStream;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.persistent.RecordKind.StoredRecord;
@@ -68,9 +68,9 @@ public final class StateCodec {
 
     /** Encodes a state to measure its size. */
     public static long size(PersistentState state) throws IOException {
-        CountingStream counting = new CountingStream();
+        CountingOutputStream counting = new CountingOutputStream(OutputStream.nullOutputStream());
         write(state, counting);
-        return counting.count();
+        return counting.getCount();
     }
 
     private static void writeRecord(OutputStream out, StoredRecord<?, ?> record) {
