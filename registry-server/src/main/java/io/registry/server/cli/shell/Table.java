@@ -2,6 +2,7 @@ package io.registry.server.cli.shell;
 
 import io.registry.server.codec.UntrustedText;
 import java.io.PrintStream;
+import java.text.Normalizer;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import picocli.CommandLine.Help.Ansi;
 import tools.jackson.databind.JsonNode;
 
 /** Prints rows of JSON in aligned columns. */
@@ -20,21 +22,6 @@ public final class Table {
 
     private static final int CELL_MAX = 400;
     private static final int GAP = 2;
-
-    /** The first and last code point of each block that takes two columns: East Asian scripts, and emoji. */
-    private static final int[][] WIDE = {
-        {0x1100, 0x115f},
-        {0x2e80, 0x303e},
-        {0x3041, 0xa4cf},
-        {0xac00, 0xd7a3},
-        {0xf900, 0xfaff},
-        {0xfe30, 0xfe6f},
-        {0xff01, 0xff60},
-        {0xffe0, 0xffe6},
-        {0x1f300, 0x1f6ff},
-        {0x1f900, 0x1faff},
-        {0x20000, 0x3fffd}
-    };
 
     private final Map<String, Function<JsonNode, String>> columns = new LinkedHashMap<>();
 
@@ -81,19 +68,9 @@ public final class Table {
         }
     }
 
+    /** East Asian letters take two columns. Picocli would take {@code @|} for markup, and an accent for a letter. */
     private static int width(String text) {
-        return text.codePoints().map(Table::columnsOf).sum();
-    }
-
-    private static int columnsOf(int c) {
-        if (Character.getType(c) == Character.NON_SPACING_MARK || Character.getType(c) == Character.ENCLOSING_MARK) {
-            return 0;
-        }
-        for (int[] block : WIDE) {
-            if (c >= block[0] && c <= block[1]) {
-                return 2;
-            }
-        }
-        return 1;
+        String plain = Normalizer.normalize(text, Normalizer.Form.NFC).replace('@', 'a');
+        return Ansi.OFF.text(plain).getCJKAdjustedLength();
     }
 }

@@ -16,7 +16,7 @@ class TableTest {
     @Test
     void aChineseCharacterTakesTwoColumnsAndAnAccentNone() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        List<JsonNode> rows = Stream.of("订单服务", "cafe\u0301")
+        List<JsonNode> rows = Stream.of("订单服务", "cafe\u0301", "@|a b|@")
                 .<JsonNode>map(JsonNodeFactory.instance::stringNode)
                 .toList();
 
@@ -26,6 +26,6 @@ class TableTest {
                 .print(new PrintStream(out, true, StandardCharsets.UTF_8), rows);
 
         assertThat(out.toString(StandardCharsets.UTF_8).lines())
-                .containsExactly("NAME      X", "订单服务  -", "cafe\u0301      -");
+                .containsExactly("NAME      X", "订单服务  -", "cafe\u0301      -", "@|a b|@   -");
     }
 }
