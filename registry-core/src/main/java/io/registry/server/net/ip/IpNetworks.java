@@ -1,34 +1,20 @@
 package io.registry.server.net.ip;
 
+import io.grpc.netty.shaded.io.netty.handler.ipfilter.IpFilterRuleType;
+import io.grpc.netty.shaded.io.netty.handler.ipfilter.IpSubnetFilterRule;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable set of IP networks. */
 public final class IpNetworks {
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Network(byte[] address, int bits) {
+    record Network(InetAddress address, int bits) {}
 
-        boolean contains(byte[] other) {
-            if (other.length != address.length) {
-                return false;
-            }
-            int whole = bits / 8;
-            for (int i = 0; i < whole; i++) {
-                if (address[i] != other[i]) {
-                    return false;
-                }
-            }
-            int rest = bits % 8;
-            int mask = 0xff << 8 - rest;
-            return rest == 0 || ((address[whole] ^ other[whole]) & mask & 0xff) == 0;
-        }
-    }
+    private final List<IpSubnetFilterRule> networks;
 
-    private final List<Network> networks;
-
-    private IpNetworks(List<Network> networks) {
+    private IpNetworks(List<IpSubnetFilterRule> networks) {
         this.networks = networks;
     }
 
@@ -39,7 +25,10 @@ public final class IpNetworks {
      * @throws IllegalArgumentException if an entry is malformed
      */
     public static IpNetworks of(List<String> cidrs) {
-        return new IpNetworks(cidrs.stream().map(IpNetworks::network).toList());
+        return new IpNetworks(cidrs.stream()
+                .map(IpNetworks::network)
+                .map(each -> new IpSubnetFilterRule(each.address(), each.bits(), IpFilterRuleType.ACCEPT))
+                .toList());
     }
 
     /** Returns whether {@link #of} takes a text. */
@@ -58,10 +47,10 @@ public final class IpNetworks {
         try {
             InetAddress literal = IpAddresses.literal(host);
             if (literal != null) {
-                byte[] address = literal.getAddress();
-                int bits = slash < 0 ? address.length * 8 : Integer.parseInt(cidr.substring(slash + 1));
-                if (bits >= 0 && bits <= address.length * 8) {
-                    return new Network(address, bits);
+                int bitsMax = literal.getAddress().length * 8;
+                int bits = slash < 0 ? bitsMax : Integer.parseInt(cidr.substring(slash + 1));
+                if (bits >= 0 && bits <= bitsMax) {
+                    return new Network(literal, bits);
                 }
             }
         } catch (NumberFormatException e) {
@@ -80,12 +69,7 @@ public final class IpNetworks {
     }
 
     public boolean contains(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        for (Network network : networks) {
-            if (network.contains(bytes)) {
-                return true;
-            }
-        }
-        return false;
+        InetSocketAddress socket = new InetSocketAddress(address, 0);
+        return networks.stream().anyMatch(network -> network.matches(socket));
     }
 }

@@ -27,7 +27,7 @@ public final class NetworkNames {
 
         static Prefix of(String cidr) {
             IpNetworks.Network network = IpNetworks.network(cidr);
-            return of(network.address(), network.bits());
+            return of(network.address().getAddress(), network.bits());
         }
     }
 
