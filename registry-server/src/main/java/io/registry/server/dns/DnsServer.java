@@ -98,10 +98,15 @@ final class DnsServer {
         try {
             UdpPort datagrams = UdpPort.open(config.address(), responder);
             udp = datagrams;
-            TcpPort streams = new TcpPort(config.address(), responder, limits, nanos, connections, rejected);
-            tcp = streams;
+            tcp = new TcpPort(
+                    config.address(),
+                    thread.apply("registry-dns-tcp"),
+                    responder,
+                    limits,
+                    nanos,
+                    connections,
+                    rejected);
             thread.apply("registry-dns-udp").execute(datagrams::serve);
-            thread.apply("registry-dns-tcp").execute(streams::serve);
         } catch (IOException e) {
             throw new UnavailablePortException(DnsConfig.PORT, port, e);
         }

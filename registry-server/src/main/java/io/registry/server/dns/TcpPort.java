@@ -1,28 +1,40 @@
 package io.registry.server.dns;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.grpc.netty.shaded.io.netty.handler.codec.LengthFieldPrepender;
+import io.grpc.netty.shaded.io.netty.handler.codec.TooLongFrameException;
+import io.grpc.netty.shaded.io.netty.handler.flow.FlowControlHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
-import java.nio.channels.CancelledKeyException;
-import java.nio.channels.ClosedSelectorException;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * DNS over TCP (RFC 7766): any number of queries per connection, each after two bytes of length. A connection is not
  * read while a reply waits for it. If all connections are taken, the host that has the most gives up its longest idle one.
  *
- * <p><b>Threading</b>: {@link #serve} needs a thread of its own, which owns all connections; {@link #close} ends it
- * from any other.
+ * <p><b>Threading</b>: one thread owns all connections; {@link #close} ends it from any other.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty returns futures for chaining.
 final class TcpPort implements AutoCloseable {
 
     /**
@@ -46,8 +58,8 @@ final class TcpPort implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpPort.class);
-    private static final long SWEEP_MILLIS = 1_000;
     private static final int LENGTH_BYTES = 2;
+    private static final int FRAME_BYTES_MAX = LENGTH_BYTES + Query.BYTES_MAX;
 
     /** Those who only get REFUSED may fill a tenth of the connections, so that they cannot lock out the others. */
     private static final int REFUSED_SHARE = 10;
@@ -55,8 +67,8 @@ final class TcpPort implements AutoCloseable {
     /** Holds the longest reply. The kernel would otherwise grow it to megabytes for a client that does not read. */
     private static final int SEND_BUFFER_BYTES = 128 << 10;
 
-    private final ServerSocketChannel server;
-    private final Selector selector;
+    private final EventLoopGroup loop;
+    private final ChannelFuture bound;
     private final Responder responder;
     private final Limits limits;
     private final LongSupplier nanos;
@@ -66,14 +78,13 @@ final class TcpPort implements AutoCloseable {
     /** The one that has been idle longest comes first. */
     private final Set<Connection> connections = new LinkedHashSet<>();
 
-    private final Map<InetAddress, Integer> countByHost = new HashMap<>();
-
+    private final Multiset<InetAddress> hosts = HashMultiset.create();
     private int unsentBytes;
-    private long acceptAgainNanos;
 
     /** Opens the port. {@code count} follows the open connections, and {@code rejected} those closed at a limit. */
     TcpPort(
             InetSocketAddress address,
+            Executor thread,
             Responder responder,
             Limits limits,
             LongSupplier nanos,
@@ -85,191 +96,141 @@ final class TcpPort implements AutoCloseable {
         this.nanos = nanos;
         this.count = count;
         this.rejected = rejected;
-        acceptAgainNanos = nanos.getAsLong();
-        server = ServerSocketChannel.open();
-        try {
-            server.bind(address, limits.connections()).configureBlocking(false);
-            selector = Selector.open();
-        } catch (IOException e) {
-            server.close();
-            throw e;
+        // Not epoll, which reads all that is left once a client has ended its side, and then closes.
+        loop = new MultiThreadIoEventLoopGroup(1, thread, NioIoHandler.newFactory());
+        bound = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, limits.connections())
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(FRAME_BYTES_MAX))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        admit(new Connection(channel));
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            close();
+            throw bound.cause() instanceof IOException failure ? failure : new IOException(bound.cause());
         }
+        loop.scheduleWithFixedDelay(this::closeIdle, 1, 1, TimeUnit.SECONDS);
     }
 
-    void serve() {
-        try {
-            SelectionKey accepting = server.register(selector, 0);
-            while (!Thread.currentThread().isInterrupted()) {
-                accepting.interestOps(nanos.getAsLong() - acceptAgainNanos >= 0 ? SelectionKey.OP_ACCEPT : 0);
-                selector.select(this::onReady, SWEEP_MILLIS);
-                closeIdle();
-            }
-        } catch (IOException | ClosedSelectorException | CancelledKeyException e) {
-            if (server.isOpen()) {
-                LOG.error("DNS over TCP has stopped", e);
-            }
-        } finally {
-            List.copyOf(connections).forEach(Connection::close);
-        }
-    }
-
-    private void onReady(SelectionKey key) {
-        if (key.attachment() instanceof Connection connection) {
-            try {
-                connection.proceed(key);
-            } catch (IOException e) {
-                LOG.debug("DNS over TCP", e);
-                connection.close();
-            }
-            return;
-        }
-        try {
-            accept();
-        } catch (IOException e) {
-            // Out of file descriptors, most likely. The port stays ready, so trying again at once would spin.
-            LOG.debug("DNS over TCP: accept", e);
-            acceptAgainNanos = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS);
-        }
-    }
-
-    private void accept() throws IOException {
-        SocketChannel channel = server.accept();
-        if (channel == null) {
-            return;
-        }
-        Connection connection = new Connection(channel);
+    private void admit(Connection connection) {
         if (!responder.mayAsk(connection.from) && connections.size() >= limits.connections() / REFUSED_SHARE) {
             connection.reject();
             return;
         }
         if (connections.size() >= limits.connections()) {
-            makeRoom();
+            // Of several that are equal, this returns the first.
+            Collections.max(connections, Comparator.comparingInt(each -> hosts.count(each.from)))
+                    .reject();
         }
-        countByHost.merge(connection.from, 1, Integer::sum);
-        connection.touch();
-        try {
-            channel.setOption(StandardSocketOptions.TCP_NODELAY, true)
-                    .setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES)
-                    .configureBlocking(false)
-                    .register(selector, SelectionKey.OP_READ, connection);
-        } catch (IOException e) {
-            LOG.debug("DNS over TCP", e);
-            connection.close();
-        }
-    }
-
-    private void makeRoom() {
-        Integer most = Collections.max(countByHost.values());
-        connections.stream()
-                .filter(connection -> most.equals(countByHost.get(connection.from)))
-                .findFirst()
-                .ifPresent(Connection::reject);
+        connection.open();
     }
 
     private void closeIdle() {
         long now = nanos.getAsLong();
-        while (!connections.isEmpty()) {
-            Connection oldest = connections.iterator().next();
-            if (now - oldest.activeNanos < limits.idle().toNanos()) {
-                return;
-            }
-            oldest.close();
-        }
+        connections.stream()
+                .takeWhile(each -> now - each.activeNanos >= limits.idle().toNanos())
+                .toList()
+                .forEach(Connection::close);
     }
 
     @Override
-    public void close() throws IOException {
-        try (selector) {
-            server.close();
-        }
+    public void close() {
+        // A loop that is told to end between two rounds closes no channel.
+        bound.channel().close().awaitUninterruptibly();
+        loop.submit(() -> List.copyOf(connections).forEach(Connection::close)).awaitUninterruptibly();
+        loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    private final class Connection {
+    private final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
+
         private final SocketChannel channel;
         private final InetAddress from;
-        private final ByteBuffer received = ByteBuffer.allocate(LENGTH_BYTES + Query.BYTES_MAX);
-        private @Nullable ByteBuffer unsent;
         private long activeNanos;
 
         Connection(SocketChannel channel) {
             this.channel = channel;
-            this.from = channel.socket().getInetAddress();
+            this.from = channel.remoteAddress().getAddress();
         }
 
-        void touch() {
+        void open() {
+            hosts.add(from);
+            touch();
+            channel.closeFuture().addListener(closed -> {
+                hosts.remove(from);
+                connections.remove(this);
+                count.set(connections.size());
+            });
+            channel.pipeline()
+                    .addLast(new LengthFieldBasedFrameDecoder(FRAME_BYTES_MAX, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
+                    .addLast(new LengthFieldPrepender(LENGTH_BYTES), new FlowControlHandler(), this);
+            readNext();
+        }
+
+        private void touch() {
             activeNanos = nanos.getAsLong();
             connections.remove(this);
             connections.add(this);
             count.set(connections.size());
         }
 
-        /** Reads at most once, so that a busy connection cannot keep the others waiting. */
-        void proceed(SelectionKey key) throws IOException {
-            if (unsent != null) {
-                write(unsent);
-            } else if (channel.read(received) < 0) {
-                close();
+        /** A task of its own, so that a busy connection cannot keep the others waiting. */
+        private void readNext() {
+            channel.eventLoop().execute(channel::read);
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
+            if (!channel.isOpen()) {
                 return;
             }
-            received.flip();
-            while (unsent == null && received.remaining() >= LENGTH_BYTES) {
-                int length = received.getChar(received.position());
-                if (length > Query.BYTES_MAX) {
-                    reject();
-                    return;
-                }
-                if (received.remaining() < LENGTH_BYTES + length) {
-                    break;
-                }
-                byte[] query = new byte[received.getChar()];
-                received.get(query);
-                answer(query);
-            }
-            received.compact();
-            if (unsentBytes > limits.unsentBytes()) {
-                reject();
-            } else {
-                key.interestOps(unsent == null ? SelectionKey.OP_READ : SelectionKey.OP_WRITE);
-            }
-        }
-
-        private void answer(byte[] query) throws IOException {
-            byte[] reply = responder.respond(query, from, Responder.Transport.TCP);
+            byte[] reply = responder.respond(ByteBufUtil.getBytes(query), from, Responder.Transport.TCP);
             if (reply != null) {
                 touch();
-                ByteBuffer frame = ByteBuffer.allocate(LENGTH_BYTES + reply.length);
-                write(frame.putChar((char) reply.length).put(reply).flip());
+                send(reply);
             } else if (responder.withholds()) {
-                throw new IOException("not ready: closing, so that the resolver asks the next member at once");
+                // The resolver then asks the next member at once.
+                close();
+            } else {
+                readNext();
             }
         }
 
-        private void write(ByteBuffer frame) throws IOException {
-            channel.write(frame);
-            keep(frame.hasRemaining() ? frame : null);
+        private void send(byte[] reply) {
+            int bytes = reply.length;
+            unsentBytes += bytes;
+            channel.writeAndFlush(Unpooled.wrappedBuffer(reply)).addListener(written -> {
+                unsentBytes -= bytes;
+                readNext();
+            });
+            if (unsentBytes > limits.unsentBytes()) {
+                reject();
+            }
         }
 
-        private void keep(@Nullable ByteBuffer frame) {
-            unsentBytes += (frame == null ? 0 : frame.capacity()) - (unsent == null ? 0 : unsent.capacity());
-            unsent = frame;
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+            LOG.debug("DNS over TCP", failure);
+            if (failure instanceof TooLongFrameException) {
+                rejected.increment();
+            }
+            close();
         }
 
-        private void reject() {
+        void reject() {
             rejected.increment();
             close();
         }
 
         void close() {
-            keep(null);
-            if (connections.remove(this)) {
-                countByHost.computeIfPresent(from, (host, open) -> open == 1 ? null : open - 1);
-            }
-            count.set(connections.size());
-            try {
-                channel.close();
-            } catch (IOException e) {
-                LOG.debug("DNS over TCP: close", e);
-            }
+            channel.close();
         }
     }
 }

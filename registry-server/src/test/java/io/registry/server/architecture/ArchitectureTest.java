@@ -177,7 +177,7 @@ class ArchitectureTest {
                         .as("the core is plain Java"),
                 protobuf(CODECS),
                 onlyIn("org.springframework..", "boot..", "settings", "auth.."),
-                onlyIn("io.grpc..", "grpc..", "health..", "peer..", "net.."),
+                onlyIn("io.grpc..", "dns", "grpc..", "health..", "peer..", "net.."),
                 onlyIn("jakarta.servlet..", "http..", "api..", "console", "peer.http..", "boot.."),
                 onlyIn("tools.jackson..", "http..", "api..", "console", "cli..", "notify", "remote", "syntax"),
                 onlyIn("io.micrometer..", "metrics..", "boot.."),
