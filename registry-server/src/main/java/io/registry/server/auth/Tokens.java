@@ -2,6 +2,15 @@ package io.registry.server.auth;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObject;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.util.Base64URL;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.proto.json.Utf8Json;
@@ -14,14 +23,13 @@ import io.registry.server.core.model.account.VerifyingKey;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
-import io.registry.server.net.Hmac;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
+import java.text.ParseException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -31,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies tokens. A token is an HS256 JWT (RFC 7519) with a key id, user, expiry and password version, so
- * changing the password or deleting the user invalidates it. Only the exact layout written here is accepted, and no
+ * changing the password or deleting the user invalidates it. Only the claims written here are accepted, and no
  * claim is used before it is verified.
  *
  * <p>Once the upgrade is finalized, a token also has a {@linkplain LoginProofs proof}, which the newest stored key signs,
@@ -49,7 +57,6 @@ public final class Tokens {
     private static final int CACHED_MAX = 16_384;
     private static final int VERSION_BYTES = 8;
 
-    private static final Pattern HEADER = Pattern.compile("\\{\"alg\":\"HS256\",\"kid\":\"([\\w-]{1,64})\"}");
     private static final Pattern PAYLOAD =
             Pattern.compile("\\{\"sub\":\"([^\"\\\\]{1,256})\",\"exp\":(\\d{1,12}),\"ver\":\"([0-9a-f]{16})\""
                     + "(?:,\"sig\":\"([\\w-]{86})\")?}");
@@ -124,11 +131,6 @@ public final class Tokens {
         if (key == null) {
             throw new RegistryException(ErrorCode.NOT_READY, "no key to sign with yet, please try again later!");
         }
-        Utf8Json header = new Utf8Json(64)
-                .beginObject()
-                .field("alg", "HS256")
-                .field("kid", key.id())
-                .endObject();
         long end = wallMillis.getAsLong() / 1000 + lifetime.plus(GRACE).toSeconds();
         Utf8Json payload = new Utf8Json(256)
                 .beginObject()
@@ -139,8 +141,16 @@ public final class Tokens {
         if (stored != null && FeatureLevel.of(state) >= FeatureLevel.VERSION_2_0) {
             payload.field("sig", proofs.make(stored, user, version, end));
         }
-        String signed = text(header.toBytes()) + "." + text(payload.endObject().toBytes());
-        return signed + "." + text(signature(key, signed));
+        // Nimbus's builder would put the key first, and a member of 1.7.0 refuses that.
+        Base64URL header = Base64URL.encode("{\"alg\":\"HS256\",\"kid\":\"" + key.id() + "\"}");
+        try {
+            JWSObject token = new JWSObject(
+                    JWSHeader.parse(header), new Payload(payload.endObject().toBytes()));
+            token.sign(new MACSigner(Base64.getDecoder().decode(key.secret())));
+            return token.serialize();
+        } catch (ParseException | JOSEException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Returns null unless the password has the form of an API token. */
@@ -180,33 +190,30 @@ public final class Tokens {
     }
 
     private Identity verify(String token, Predicate<Principal> inGrace) {
-        int first = token.indexOf('.');
-        int second = token.indexOf('.', first + 1);
-        if (token.length() > LENGTH_MAX || first < 0 || second < 0 || token.indexOf('.', second + 1) >= 0) {
+        if (token.length() > LENGTH_MAX) {
             return Identity.unknown("token invalid!");
         }
-        byte[] header = bytes(token.substring(0, first));
-        byte[] payload = bytes(token.substring(first + 1, second));
-        byte[] signature = bytes(token.substring(second + 1));
-        if (header == null || payload == null || signature == null || header.length == 0 || header[0] != '{') {
+        JOSEObject parsed;
+        try {
+            parsed = JOSEObject.parse(token);
+        } catch (ParseException | RuntimeException e) {
             return Identity.unknown("token invalid!");
         }
-        String head = new String(header, StandardCharsets.UTF_8);
-        Matcher named = HEADER.matcher(head);
-        if (!named.matches()) {
-            boolean ours = head.contains("\"HS256\"");
-            return Identity.unknown(ours ? RegistryEvent.Refused.OTHER_KEY : RegistryEvent.Refused.OTHER_ALGORITHM);
+        if (!(parsed instanceof JWSObject signed)
+                || !JWSAlgorithm.HS256.equals(signed.getHeader().getAlgorithm())) {
+            return Identity.unknown(RegistryEvent.Refused.OTHER_ALGORITHM);
         }
         long now = wallMillis.getAsLong();
-        SigningKey key = key(named.group(1), now);
-        Matcher claims = PAYLOAD.matcher(new String(payload, StandardCharsets.UTF_8));
+        String id = Objects.requireNonNullElse(signed.getHeader().getKeyID(), "");
+        SigningKey key = key(id, now);
+        Matcher claims = PAYLOAD.matcher(signed.getPayload().toString());
         if (key == null) {
-            VerifyingKey restored = claims.matches() ? restoredKey(named.group(1), claims, now) : null;
+            VerifyingKey restored = claims.matches() ? restoredKey(id, claims, now) : null;
             return restored == null
                     ? Identity.unknown(RegistryEvent.Refused.OTHER_KEY)
                     : checkClaims(token, at -> isAccepted(restored, at), claims, now, inGrace);
         }
-        if (!MessageDigest.isEqual(signature(key, token.substring(0, second)), signature)) {
+        if (!isSignedBy(key, signed)) {
             return Identity.unknown(RegistryEvent.Refused.OTHER_KEY);
         }
         if (!claims.matches()) {
@@ -277,24 +284,16 @@ public final class Tokens {
         return key != null && key.isValidAt(now) ? key : null;
     }
 
-    private static byte[] signature(SigningKey key, String text) {
-        return Hmac.sha256(Base64.getDecoder().decode(key.secret())).doFinal(text.getBytes(StandardCharsets.UTF_8));
+    private static boolean isSignedBy(SigningKey key, JWSObject token) {
+        try {
+            return token.verify(new MACVerifier(Base64.getDecoder().decode(key.secret())));
+        } catch (JOSEException e) {
+            return false;
+        }
     }
 
     /** Differs after each password change, because the hash contains a new salt. */
     private static String version(Account account) {
         return HexFormat.of().formatHex(Arrays.copyOf(Digests.sha256(account.passwordHash()), VERSION_BYTES));
-    }
-
-    private static String text(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    }
-
-    private static byte @Nullable [] bytes(String text) {
-        try {
-            return Base64.getUrlDecoder().decode(text);
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
     }
 }

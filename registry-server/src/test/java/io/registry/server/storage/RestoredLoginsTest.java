@@ -160,14 +160,14 @@ class RestoredLoginsTest {
 
     @Test
     void theLoginsOfAConfiguredKeySurviveUnlessOnlyOthersAreConfigured() throws IOException {
-        SigningKey given = new SigningKey("given-1", "b25l", 0, 0);
+        SigningKey given = new SigningKey("given-1", "b25l".repeat(11), 0, 0);
         Cluster configured = new Cluster(given).withShop();
         String login = configured.logIn();
         BackupFile backup = configured.backup();
 
         assertThat(new Cluster(given).restore(backup).problem(login)).isNull();
         assertThat(new Cluster().restore(backup).problem(login)).isNull();
-        assertThat(new Cluster(new SigningKey("given-2", "dHdv", 0, 0))
+        assertThat(new Cluster(new SigningKey("given-2", "dHdv".repeat(11), 0, 0))
                         .restore(backup)
                         .problem(login))
                 .isEqualTo(OTHER_KEY);

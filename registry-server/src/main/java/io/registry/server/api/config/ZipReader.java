@@ -16,8 +16,8 @@ import java.util.zip.ZipEntry;
 
 /**
  * Reads a zip archive in memory through its central directory, the only place where streamed archives have their sizes.
- * The JDK does that for files alone, and configuration must not be left in a temporary one. The offsets are those of
- * PKWARE's APPNOTE, section 4.3.
+ * The JDK's {@code ZipFile} allocates for as many files as an archive claims to have, so 144 bytes could end a server.
+ * The offsets are those of PKWARE's APPNOTE, section 4.3.
  */
 final class ZipReader {
     private static final int LOCAL = 0x04034b50;

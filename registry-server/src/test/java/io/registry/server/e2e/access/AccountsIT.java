@@ -191,6 +191,8 @@ class AccountsIT {
         String payload = text("{\"sub\":\"nacos\",\"exp\":99999999999,\"ver\":\"0000000000000000\"}");
         assertRefused(users("garbage"), "token invalid!");
         assertRefused(users("a.b.c"), "token invalid!");
+        assertRefused(users(text("null") + "." + payload + "." + parts[2]), "token invalid!");
+        assertRefused(users(text("[".repeat(1_400)) + ".a.b"), "token invalid!");
         assertRefused(users(parts[0] + "." + payload + "." + parts[2]), "Invalid signature");
         assertRefused(users(text("{\"alg\":\"HS256\"}") + "." + payload + "." + parts[2]), "Invalid signature");
         assertRefused(users(text("{\"alg\":\"none\"}") + "." + payload + "."), "unsupported signature algorithm");
