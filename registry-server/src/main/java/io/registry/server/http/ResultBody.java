@@ -84,13 +84,21 @@ public final class ResultBody {
     }
 
     public static Response error(int status, Code code, String message, @Nullable String detail) {
-        Utf8Json body = new Utf8Json(128)
-                .beginObject()
-                .field("code", code.number)
-                .field("message", message)
-                .field("data", detail)
-                .endObject();
-        return new Response(status, "application/json", Map.of(), body.toBytes(), NOTHING, NOTHING);
+        return error(status, begin(code, message).field("data", detail));
+    }
+
+    /** Returns an error whose data is a record. */
+    public static Response refusal(int status, Code code, String message, Record data) {
+        return error(status, begin(code, message).name("data").rawValue(RecordJson.bytes(data)));
+    }
+
+    private static Utf8Json begin(Code code, String message) {
+        return new Utf8Json(128).beginObject().field("code", code.number).field("message", message);
+    }
+
+    private static Response error(int status, Utf8Json body) {
+        return new Response(
+                status, "application/json", Map.of(), body.endObject().toBytes(), NOTHING, NOTHING);
     }
 
     private static byte[] joined(byte[] first, byte[] second) {

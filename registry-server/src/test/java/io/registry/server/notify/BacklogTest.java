@@ -66,7 +66,8 @@ class BacklogTest {
 
     private static ConfigVersion endOfRelease(long id, long atMillis) {
         GrayRule rule = new GrayRule("first", GrayRule.Kind.PERCENT, "10");
-        return new ConfigVersion(id, key("a"), ConfigVersion.Change.DELETED, Samples.ENTRY, "", "", atMillis, "", rule);
+        return new ConfigVersion(
+                id, key("a"), ConfigVersion.Change.DELETED, Samples.ENTRY, "", "", atMillis, "", rule, null);
     }
 
     private static Backlog read(ConfigHistory history, long lastId) {
@@ -75,7 +76,8 @@ class BacklogTest {
 
     private static ConfigHistory changed(ConfigHistory history, String dataId, long atMillis) {
         WriteContext context = new WriteContext("alice", "10.0.0.7", atMillis, 1, 30, Long.MAX_VALUE);
-        return history.recorded(key(dataId), ConfigVersion.Change.CREATED, Samples.ENTRY, null, atMillis, context, 1);
+        return history.recorded(
+                key(dataId), ConfigVersion.Change.CREATED, Samples.ENTRY, null, null, atMillis, context, 1);
     }
 
     private static ConfigKey key(String dataId) {

@@ -161,7 +161,8 @@ class ChatMessagesTest {
                 value,
                 0,
                 value,
-                new GrayRule("g".repeat(64), GrayRule.Kind.PERCENT, "10"));
+                new GrayRule("g".repeat(64), GrayRule.Kind.PERCENT, "10"),
+                null);
     }
 
     @Test

@@ -51,6 +51,7 @@ public final class ConfigOperator {
     private final HistoryOperator history;
     private final ImportedHistory imported;
     private final GrayOperator gray;
+    private final ChangeSets changeSets;
 
     /**
      * An entry as submitted, before validation. Apart from the text, a null component keeps what is stored.
@@ -161,6 +162,7 @@ public final class ConfigOperator {
         this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits);
         this.imported = new ImportedHistory(store, log);
         this.gray = new GrayOperator(store, log, this);
+        this.changeSets = new ChangeSets(store, log, ids, this);
     }
 
     public int textBytesMax() {
@@ -195,6 +197,10 @@ public final class ConfigOperator {
 
     public GrayOperator gray() {
         return gray;
+    }
+
+    public ChangeSets changeSets() {
+        return changeSets;
     }
 
     /**

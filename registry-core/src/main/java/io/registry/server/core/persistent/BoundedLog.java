@@ -102,21 +102,31 @@ public final class BoundedLog extends ForwardingLog {
         if (growth <= 0) {
             return log.propose(command);
         }
-        Room room = roomOf(command, effect);
-        long ceiling = bytesMax + bytesMax / 40 * room.fortieths;
-        long present = store.bytes() + pendingBytes.getAndAdd(growth);
-        if (present + growth > ceiling) {
-            pendingBytes.addAndGet(-growth);
-            throw new RegistryException(
-                    ErrorCode.OVER_LIMIT,
-                    "bytes of persistent state: " + present + " and " + growth + " more (expected: at most " + ceiling
-                            + ", a share of the heap" + room.text + ")");
-        }
+        long pending = pendingBytes.getAndAdd(growth);
         try {
+            checkRoom(command, effect, pending);
             return log.propose(command).whenComplete((done, failure) -> pendingBytes.addAndGet(-growth));
         } catch (RuntimeException e) {
             pendingBytes.addAndGet(-growth);
             throw e;
+        }
+    }
+
+    @Override
+    public void checkRoom(PersistentCommand command) {
+        checkRoom(command, store.dryRun(command), pendingBytes.get());
+    }
+
+    private void checkRoom(PersistentCommand command, PersistentStore.DryRun effect, long pending) {
+        Room room = roomOf(command, effect);
+        long ceiling = bytesMax + bytesMax / 40 * room.fortieths;
+        long present = store.bytes() + pending;
+        long growth = effect.growth();
+        if (growth > 0 && present + growth > ceiling) {
+            throw new RegistryException(
+                    ErrorCode.OVER_LIMIT,
+                    "bytes of persistent state: " + present + " and " + growth + " more (expected: at most " + ceiling
+                            + ", a share of the heap" + room.text + ")");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.registry.server.core.persistent;
 
-import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigHistory;
@@ -12,8 +11,9 @@ import io.registry.server.core.model.config.GrayReleases;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,12 +149,29 @@ public sealed interface ConfigCommand extends PersistentCommand {
             if (!plan.token().equals(token)) {
                 return editor.conflict();
             }
-            List<ConfigChange> changes = new ArrayList<>();
-            for (Rewind.Step step : plan.steps()) {
-                changes.addAll(
-                        editor.changeConfig(step.key(), step.target(), context).configs());
+            Map<ConfigKey, @Nullable ConfigEntry> contents = new LinkedHashMap<>();
+            plan.steps().forEach(step -> contents.put(step.key(), step.target()));
+            return editor.changeConfigs(contents, context);
+        }
+    }
+
+    /** A change set: takes all steps and records their versions, or takes none. */
+    record ChangeConfigs(List<ConfigStep> steps, WriteContext context) implements Versioned {
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.VERSION_2_0;
+        }
+
+        @Override
+        public PersistentChange applyTo(StateEditor editor) {
+            PersistentState state = editor.state();
+            if (!steps.stream().allMatch(step -> step.fits(state))) {
+                return editor.conflict();
             }
-            return PersistentChange.of(changes);
+            // All are read first, since one step may push the version of another out of the history.
+            Map<ConfigKey, @Nullable ConfigEntry> contents = new LinkedHashMap<>();
+            steps.forEach(step -> contents.put(step.key(), step.content(state, context)));
+            return editor.changeConfigs(contents, context);
         }
     }
 
@@ -200,6 +217,11 @@ public sealed interface ConfigCommand extends PersistentCommand {
             ConfigVersion shared = version.sharing(
                     version.key(), editor.state().configuration().get(version.key()));
             return editor.setHistory(history.with(history.marks().interrupted()).plus(shared));
+        }
+
+        @Override
+        public int featureLevel() {
+            return version.changeSet() == null ? FeatureLevel.BASELINE : FeatureLevel.VERSION_2_0;
         }
 
         @Override

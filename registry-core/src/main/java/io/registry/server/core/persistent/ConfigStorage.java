@@ -4,6 +4,7 @@ import static io.registry.server.core.persistent.CommandKind.command;
 
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigBytes;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -15,6 +16,7 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.HistoryMarks;
 import io.registry.server.core.model.config.HistoryRules;
 import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
 import io.registry.server.core.persistent.ConfigCommand.DeleteConfig;
 import io.registry.server.core.persistent.ConfigCommand.DeleteConfigIf;
 import io.registry.server.core.persistent.ConfigCommand.DescribeConfig;
@@ -226,6 +228,16 @@ public final class ConfigStorage {
                                 rewind.getToken(),
                                 fromMessage(rewind.getStamp()));
                     }),
+            command(ChangeConfigs.class, CommandCase.CHANGE_CONFIGS)
+                    .written((change, out) -> {
+                        var message = out.getChangeConfigsBuilder().setStamp(toMessage(change.context()));
+                        change.steps().forEach(step -> message.addSteps(toMessage(step)));
+                    })
+                    .read(in -> new ChangeConfigs(
+                            in.getChangeConfigs().getStepsList().stream()
+                                    .map(ConfigStorage::fromMessage)
+                                    .toList(),
+                            fromMessage(in.getChangeConfigs().getStamp()))),
             command(TrimHistory.class, CommandCase.TRIM_HISTORY)
                     .written((trim, out) -> out.getTrimHistoryBuilder()
                             .setBeforeMillis(trim.beforeMillis())
@@ -420,6 +432,29 @@ public final class ConfigStorage {
                 edit.hasTags() ? List.copyOf(edit.getTags().getTagsList()) : null);
     }
 
+    private static PersistentProto.ConfigStep toMessage(ConfigStep step) {
+        var out = PersistentProto.ConfigStep.newBuilder()
+                .setKey(toMessage(step.key()))
+                .setWriteId(step.writeId())
+                .setVersionId(step.versionId());
+        if (step.replaces() != null) {
+            out.setReplaces(step.replaces());
+        }
+        if (step.edit() != null) {
+            out.setEdit(toMessage(step.edit()));
+        }
+        return out.build();
+    }
+
+    private static ConfigStep fromMessage(PersistentProto.ConfigStep step) {
+        return new ConfigStep(
+                fromMessage(step.getKey()),
+                step.hasReplaces() ? step.getReplaces() : null,
+                step.hasEdit() ? fromMessage(step.getEdit()) : null,
+                step.getWriteId(),
+                step.getVersionId());
+    }
+
     private static PersistentProto.Stamp toMessage(WriteContext context) {
         return PersistentProto.Stamp.newBuilder()
                 .setUser(context.user())
@@ -466,10 +501,15 @@ public final class ConfigStorage {
         if (version.gray() != null) {
             out.setGray(toMessage(version.gray()));
         }
+        ChangeSetMark mark = version.changeSet();
+        if (mark != null) {
+            out.getChangeSetBuilder().setId(mark.id()).setEntries(mark.entries());
+        }
         return out.build();
     }
 
     private static ConfigVersion fromMessage(PersistentProto.ConfigVersion version) {
+        var mark = version.getChangeSet();
         return new ConfigVersion(
                 version.getId(),
                 fromMessage(version.getKey()),
@@ -479,7 +519,8 @@ public final class ConfigStorage {
                 version.getAddress(),
                 version.getAtMillis(),
                 version.getMessage(),
-                version.hasGray() ? fromMessage(version.getGray()) : null);
+                version.hasGray() ? fromMessage(version.getGray()) : null,
+                version.hasChangeSet() ? new ChangeSetMark(mark.getId(), mark.getEntries()) : null);
     }
 
     private static PersistentProto.GrayRule toMessage(GrayRule rule) {

@@ -15,6 +15,11 @@ public abstract class ForwardingLog implements PersistentLog {
     }
 
     @Override
+    public void checkRoom(PersistentCommand command) {
+        log.checkRoom(command);
+    }
+
+    @Override
     public CompletionStage<@Nullable Void> catchUp() {
         return log.catchUp();
     }

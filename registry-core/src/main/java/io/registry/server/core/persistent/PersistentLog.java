@@ -33,6 +33,9 @@ public interface PersistentLog extends AutoCloseable {
      */
     CompletionStage<CommandResult> propose(PersistentCommand command);
 
+    /** Throws {@code OVER_LIMIT} if {@link #propose} would find no room for a command in the state. */
+    default void checkRoom(PersistentCommand command) {}
+
     /**
      * Runs a step once this member shows everything that was committed before the call. A write that is refused, skipped
      * or shaped by what this member knows must run as such a step: otherwise it would miss a write that another member

@@ -4,6 +4,7 @@ import io.registry.api.model.Instance;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.Permission;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigBytes;
 import io.registry.server.core.model.config.ConfigChange;
 import io.registry.server.core.model.config.ConfigEntry;
@@ -19,7 +20,9 @@ import io.registry.server.core.model.naming.ClusterConfig;
 import io.registry.server.core.model.naming.InstanceOverride;
 import io.registry.server.core.model.naming.OverrideTarget;
 import io.registry.server.core.model.naming.ServiceMetadata;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
@@ -44,6 +47,7 @@ final class StateEditor {
     private PersistentState state;
     private long growth;
     private CommandResult result = CommandResult.DONE;
+    private @Nullable ChangeSetMark changeSet;
 
     /** A dry run records no versions, because they do not count as growth. */
     StateEditor(PersistentState state, boolean dryRun) {
@@ -160,7 +164,7 @@ final class StateEditor {
         if (content == null && (before != null || state.isLost(key))) {
             addTombstone(key);
         }
-        if (content == null ? before == null : before != null && content.hasContentOf(before)) {
+        if (!alters(key, content)) {
             return configChange(key);
         }
         // The clock of the member that made the change before may be ahead.
@@ -190,11 +194,31 @@ final class StateEditor {
                             kind(before, after),
                             kept,
                             null,
+                            changeSet,
                             ownTime ? context.atMillis() : at,
                             context,
                             state.configuration().size()));
         }
         return change;
+    }
+
+    /** Like {@link #changeConfig} for each entry, in the order of the map. Their versions form one change set. */
+    PersistentChange changeConfigs(Map<ConfigKey, @Nullable ConfigEntry> contents, WriteContext context) {
+        if (state.isVersion2()) {
+            long altered = contents.keySet().stream()
+                    .filter(key -> alters(key, contents.get(key)))
+                    .count();
+            changeSet = new ChangeSetMark(ChangeSetMark.idOf(context.writeId()), (int) altered);
+        }
+        List<ConfigChange> changes = new ArrayList<>();
+        contents.forEach((key, content) ->
+                changes.addAll(changeConfig(key, content, context).configs()));
+        return PersistentChange.of(changes);
+    }
+
+    private boolean alters(ConfigKey key, @Nullable ConfigEntry content) {
+        ConfigEntry before = state.configuration().get(key);
+        return content == null ? before != null : before == null || !content.hasContentOf(before);
     }
 
     private void addTombstone(ConfigKey key) {
@@ -255,6 +279,7 @@ final class StateEditor {
                             kind(before, after),
                             kept.entry(),
                             kept.rule(),
+                            changeSet,
                             context.atMillis(),
                             context,
                             state.configuration().size()));

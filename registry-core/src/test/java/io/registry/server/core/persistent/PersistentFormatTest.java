@@ -170,8 +170,14 @@ class PersistentFormatTest {
     private static final PersistentCommand REVOKE_JWTS = new AccountCommand.RevokeJwts("m", 5);
     private static final PersistentCommand ACCEPT_KEY = new AccountCommand.AcceptKey(new VerifyingKey("n", "o", 6, 7));
 
+    private static final PersistentCommand CHANGE_SET = new ConfigCommand.ChangeConfigs(
+            List.of(
+                    new ConfigStep(CONFIG, -1L, new ConfigEdit("a", "b", null, "c", null, "", null, null), 2, 0),
+                    new ConfigStep(new ConfigKey("dev", "shop", "d"), null, null, 3, 4)),
+            CONTEXT);
+
     static Stream<PersistentCommand> samples() {
-        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, List.of(REVOKE_JWTS, ACCEPT_KEY))
+        return Stream.of(WRITES, OTHERS, ACCOUNTS, GRAY, TRAFFIC, List.of(REVOKE_JWTS, ACCEPT_KEY, CHANGE_SET))
                 .flatMap(List::stream);
     }
 
@@ -186,7 +192,7 @@ class PersistentFormatTest {
         assertThat(samples().filter(command -> command.featureLevel() != FeatureLevel.BASELINE))
                 .allMatch(command -> command.featureLevel() == FeatureLevel.VERSION_2_0)
                 .map(command -> command.getClass().getSimpleName())
-                .containsExactlyInAnyOrder("AcceptKey");
+                .containsExactlyInAnyOrder("AcceptKey", "ChangeConfigs");
     }
 
     @Test
@@ -304,6 +310,24 @@ class PersistentFormatTest {
             assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(command);
         }
         assertThat(ConfigBytes.version(restore.version())).isEqualTo(1040);
+    }
+
+    @Test
+    void aVersionOfAChangeSetKeepsItsBytesAndItsSizeAndNeedsItsLevel() throws IOException {
+        PersistentStore store = new PersistentStore();
+        store.apply(FeatureLevel.commit(FeatureLevel.VERSION_2_0));
+        store.apply(PUBLISH);
+        store.apply(new ConfigCommand.ChangeConfigs(
+                List.of(new ConfigStep(CONFIG, CONTEXT.writeId(), null, 1, 0)),
+                new WriteContext("bob", "", 40, 41, 2, 9_000, HistoryRules.LEVEL_13)));
+        var restore = new ConfigCommand.RestoreVersion(
+                store.state().history().versions(CONFIG).get(0));
+
+        byte[] bytes = Golden.verified("command.RestoreVersion.level14", CommandCodec.encode(restore));
+
+        assertThat(CommandCodec.decode(ByteBuffer.wrap(bytes))).isEqualTo(restore);
+        assertThat(restore.featureLevel()).isEqualTo(14);
+        assertThat(ConfigBytes.version(restore.version())).isEqualTo(1117);
     }
 
     @Test

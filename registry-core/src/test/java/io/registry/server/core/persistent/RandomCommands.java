@@ -90,7 +90,7 @@ public final class RandomCommands {
             return new ChunkedText(text());
         } else if (type == int.class) {
             return random.nextInt(5) == 0 ? random.nextInt() : random.nextInt(3);
-        } else if (type == long.class) {
+        } else if (type == long.class || type == Long.class) {
             return random.nextInt(3) == 0 ? random.nextLong() : random.nextInt(3);
         } else if (type == boolean.class || type == Boolean.class) {
             return random.nextBoolean();

@@ -12,7 +12,7 @@ import io.registry.server.http.Routes;
 /** Tells whether a write would be refused, so that a caller can check many before it makes the first. */
 record CheckRoutes(ConfigOperator configuration) {
 
-    private static final Param.Given<Long> NEW_ENTRIES = Param.natural(
+    static final Param.Given<Long> NEW_ENTRIES = Param.natural(
                     "newEntries", "Also checks that there is room for so many more entries.")
             .orElse(0L);
 
@@ -36,8 +36,12 @@ record CheckRoutes(ConfigOperator configuration) {
         if (draft.text() != null) {
             configuration.check(key, draft);
         }
+        checkRoom(call, configuration);
+        return EntryOperations.TRUE;
+    }
+
+    static void checkRoom(HttpCall call, ConfigOperator configuration) {
         // The sum with the present entries must fit an int.
         configuration.checkRoom((int) Math.min(call.params().get(NEW_ENTRIES), Integer.MAX_VALUE / 2));
-        return EntryOperations.TRUE;
     }
 }

@@ -57,6 +57,7 @@ public final class ConfigFeature implements Feature {
         new ConfigRoutes(calls, rollbacks, polls, longTexts, node.policy(), node.nanos()).addTo(routes);
         listeners.addTo(routes);
         new CheckRoutes(node.configuration()).addTo(routes);
+        new ChangeSetRoutes(new ChangeSetCalls(calls, node.policy())).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts, node.policy()).addTo(routes);
         new HistoryImportRoutes(calls).addTo(routes);

@@ -3,6 +3,7 @@ package io.registry.server.api.config;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.registry.api.model.ServiceKey;
 import io.registry.proto.json.Utf8Json;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param srcUser null if the caller was anonymous
  * @param extInfo type, description and tags, and name and rule of a gray release, as JSON text
  * @param message left out if the caller gave none
+ * @param changeSetId left out for a single write, like {@code changeSetEntries}
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 record VersionRow(
@@ -50,7 +52,9 @@ record VersionRow(
         String lastModifiedTime,
         long createTime,
         long modifyTime,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String message) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String message,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String changeSetId,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer changeSetEntries) {
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
@@ -60,6 +64,7 @@ record VersionRow(
         ConfigKey key = version.key();
         ConfigEntry entry = version.entry();
         String time = TIME.format(Instant.ofEpochMilli(version.atMillis()));
+        ChangeSetMark mark = version.changeSet();
         return new VersionRow(
                 Long.toString(version.id()),
                 -1,
@@ -83,7 +88,9 @@ record VersionRow(
                 time,
                 version.atMillis(),
                 version.atMillis(),
-                version.message().isEmpty() ? null : version.message());
+                version.message().isEmpty() ? null : version.message(),
+                mark == null ? null : mark.id(),
+                mark == null ? null : mark.entries());
     }
 
     /** Writes a page of versions without their texts. */

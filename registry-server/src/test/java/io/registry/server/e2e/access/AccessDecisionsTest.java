@@ -64,6 +64,32 @@ class AccessDecisionsTest {
     }
 
     @Test
+    void eachEntryOfAChangeSetNeedsItsOwnPermission() {
+        String changes = "/v3/admin/cs/config/changes";
+        String own = "{\"groupName\":\"SETS\",\"dataId\":\"a\",\"expectedMd5\":\"\",\"content\":\"a\"}";
+        String one = "{\"entries\":[" + own + "]}";
+        String both = "{\"entries\":[" + own + "," + own.replace("SETS", "OTHERS") + "]}";
+        Http team = required.http().newUser("setter", "public:SETS:config/*", "rw");
+        Http reviewer = required.http().newUser("set-reviewer", "public:SETS:config/*", "r");
+
+        assertThat(team.json(both).post(changes).expect(403).json().findValuesAsString("groupName"))
+                .containsExactly("OTHERS");
+        reviewer.json(one).post(changes + "?asReader=true").expect(403);
+        assertThat(reviewer.json(both).post(changes + "/check").data().findValuesAsString("problem"))
+                .containsExactly("denied", "denied");
+        assertThat(reviewer.json(both)
+                        .post(changes + "/check?asReader=true")
+                        .data()
+                        .path("entries"))
+                .map(row ->
+                        row.path("action").asString("") + row.path("problem").asString(""))
+                .containsExactly("created", "denied");
+        assertThat(team.json(one).post(changes).data().findValuesAsString("action"))
+                .containsExactly("created");
+        assertThat(denials("setter")).containsExactly("POST " + changes);
+    }
+
+    @Test
     void aNewKeyWithoutTheOldOnesEndsAllLoginsButNoApiToken() {
         Http admin = required.http();
         String ofEarlierKey = user(required, "leaked", "*:*:*", "r");

@@ -55,6 +55,16 @@ final class ConfigCases {
                         "absent, as a beta",
                         t -> t.write(KEY + "&content=tried&betaIps=127.0.8.1").adds(GRAY, TRIED))
                 .on("absent, with a tag", t -> t.write(all + "&tag=blue").adds(ENTRY + "&tag=blue", set));
+        String creation = """
+                {"entries":[{"groupName":"G","dataId":"a","expectedMd5":"","content":"second","type":"properties",
+                "appName":"shop","desc":"about","configTags":"blue"}]}""";
+        cases.of("POST", "/v3/admin/cs/config/changes")
+                .on("absent", t -> t.write(t.json(creation), "namespaceId=$$").adds(ENTRY, set))
+                .on(
+                        "published",
+                        t -> published(t)
+                                .write(t.json(creation), "namespaceId=$$")
+                                .isDeclined(ENTRY));
         cases.of("PUT", "/v3/admin/cs/config/metadata")
                 .on("published", t -> published(t).write(labels).adds(ENTRY, labelled))
                 .on("implied", t -> inBeta(t).write(labels).isDeclined(GRAY))

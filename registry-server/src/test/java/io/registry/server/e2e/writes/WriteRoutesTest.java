@@ -44,6 +44,7 @@ class WriteRoutesTest {
             Map.entry("POST /v1/cs/configs/listener", "it is a long poll"),
             Map.entry("POST /v3/auth/ldap/test", DRY),
             Map.entry("POST /v3/admin/cs/config/check", DRY),
+            Map.entry("POST /v3/admin/cs/config/changes/check", DRY),
             Map.entry("POST /v3/admin/cs/config/syntax", DRY),
             Map.entry("POST /v3/admin/cs/config/clone/preview", DRY),
             Map.entry("POST /v3/admin/cs/config/import/preview", DRY),

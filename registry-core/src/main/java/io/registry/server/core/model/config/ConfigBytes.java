@@ -60,6 +60,9 @@ public final class ConfigBytes {
                 + text(version.user())
                 + text(version.address())
                 + (version.message().isEmpty() ? 0 : text(version.message()))
-                + rule(version.gray());
+                + rule(version.gray())
+                + (version.changeSet() == null
+                        ? 0
+                        : OBJECT + text(version.changeSet().id()));
     }
 }

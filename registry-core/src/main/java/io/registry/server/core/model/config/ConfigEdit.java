@@ -21,6 +21,19 @@ public record ConfigEdit(
     /** The type of a new entry that names none. */
     public static final String PLAIN_TEXT = "text";
 
+    /** Returns the edit that sets all that an entry has. */
+    public static ConfigEdit of(ConfigEntry entry) {
+        return new ConfigEdit(
+                entry.text(),
+                entry.md5(),
+                entry.type(),
+                entry.encryptedDataKey(),
+                entry.application(),
+                "",
+                entry.description(),
+                entry.tags());
+    }
+
     /** Returns the type that the entry has after this edit. */
     public String typeAfter(@Nullable ConfigEntry before) {
         return type != null ? type : before == null ? PLAIN_TEXT : before.type();

@@ -109,6 +109,14 @@ public final class ConfigHistory {
         return null;
     }
 
+    /** Returns the versions that are left of a change set, the oldest first. Scans all versions. */
+    public List<ConfigVersion> ofChangeSet(String id) {
+        return byId.values().stream()
+                .filter(each ->
+                        each.changeSet() != null && each.changeSet().id().equals(id))
+                .toList();
+    }
+
     /** Returns the entries of a namespace that have versions, in order. */
     public Set<ConfigKey> keys(String namespace) {
         return ConfigKey.within(namespace, byKey).keySet();
@@ -147,6 +155,7 @@ public final class ConfigHistory {
             ConfigVersion.Change change,
             ConfigEntry entry,
             @Nullable GrayRule gray,
+            @Nullable ChangeSetMark changeSet,
             long atMillis,
             WriteContext context,
             int entries) {
@@ -159,7 +168,8 @@ public final class ConfigHistory {
                 context.address(),
                 atMillis,
                 context.message(),
-                gray));
+                gray,
+                changeSet));
         history = history.with(history.marks.recording(atMillis));
         for (EntryVersions own = history.versionsOf(key);
                 history.mustShorten(own, context);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param atMillis by the clock of the member that took the change; see {@link HistoryRules}
  * @param message the reason that the caller gave for the change; may be empty
  * @param gray if a gray release changed, its rule at the time of {@code entry}; null for the plain text
+ * @param changeSet null for a single write
  */
 public record ConfigVersion(
         long id,
@@ -21,9 +22,10 @@ public record ConfigVersion(
         String address,
         long atMillis,
         String message,
-        @Nullable GrayRule gray) {
+        @Nullable GrayRule gray,
+        @Nullable ChangeSetMark changeSet) {
 
-    /** A version of the plain text. */
+    /** A single write of the plain text. */
     public ConfigVersion(
             long id,
             ConfigKey key,
@@ -33,7 +35,7 @@ public record ConfigVersion(
             String address,
             long atMillis,
             String message) {
-        this(id, key, change, entry, user, address, atMillis, message, null);
+        this(id, key, change, entry, user, address, atMillis, message, null, null);
     }
 
     public enum Change {
@@ -55,6 +57,6 @@ public record ConfigVersion(
     /** Returns an equal version that holds these objects instead of its own. */
     public ConfigVersion sharing(ConfigKey equalKey, @Nullable ConfigEntry other) {
         return new ConfigVersion(
-                id, equalKey, change, entry.sharingText(other), user, address, atMillis, message, gray);
+                id, equalKey, change, entry.sharingText(other), user, address, atMillis, message, gray, changeSet);
     }
 }

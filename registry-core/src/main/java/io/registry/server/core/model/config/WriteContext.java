@@ -37,6 +37,10 @@ public record WriteContext(
         this(user, address, atMillis, writeId, versionsMax, bytesMax, HistoryRules.LEVEL_3);
     }
 
+    public WriteContext withWriteId(long other) {
+        return new WriteContext(user, address, atMillis, other, versionsMax, bytesMax, rules, message);
+    }
+
     public WriteContext at(long otherMillis) {
         return new WriteContext(user, address, otherMillis, writeId, versionsMax, bytesMax, rules, message);
     }

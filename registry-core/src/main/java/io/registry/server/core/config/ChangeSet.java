@@ -1,0 +1,111 @@
+package io.registry.server.core.config;
+
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.config.ConfigOperator.Draft;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes and deletions in one namespace that take effect together, or not at all.
+ *
+ * @param message the reason for the change, which each of its versions keeps; may be empty
+ */
+public record ChangeSet(List<Item> items, String message) {
+
+    /** Other writes wait while a set is stored and applied, and these limits keep that short. */
+    public static final int ENTRIES_MAX = 2_500;
+
+    /** For the texts of a set of several entries. */
+    public static final int BYTES_MAX = 5 << 20;
+
+    public ChangeSet {
+        if (items.isEmpty() || items.size() > ENTRIES_MAX) {
+            throw Drafts.invalid("entries", Integer.toString(items.size()), "1 to " + ENTRIES_MAX);
+        }
+        Set<ConfigKey> keys = new HashSet<>();
+        for (Item item : items) {
+            if (!keys.add(item.key())
+                    || !item.key().namespace().equals(items.get(0).key().namespace())) {
+                throw Drafts.invalid(
+                        "entries",
+                        UntrustedText.sanitize(item.key().toString()),
+                        "each once, and all in one namespace");
+            }
+        }
+    }
+
+    /**
+     * What is asked for one entry. Without a draft or a version, that is its deletion.
+     *
+     * @param expectedMd5 that of the present text, or empty for an absent entry; null for whatever the check finds
+     */
+    public record Item(
+            ConfigKey key,
+            @Nullable String expectedMd5,
+            @Nullable Draft draft,
+            @Nullable ConfigVersion version) {
+
+        /** Like a publication. The draft's message is ignored. */
+        public static Item put(ConfigKey key, @Nullable String expectedMd5, Draft draft) {
+            return new Item(key, expectedMd5, draft, null);
+        }
+
+        public static Item delete(ConfigKey key, @Nullable String expectedMd5) {
+            return new Item(key, expectedMd5, null, null);
+        }
+
+        /** Stores the entry of a version of the plain text again, unchecked like a rollback. */
+        public static Item restore(@Nullable String expectedMd5, ConfigVersion version) {
+            if (version.gray() != null) {
+                throw new IllegalArgumentException("version " + version.id() + " is one of a gray release");
+            }
+            return new Item(version.key(), expectedMd5, null, version);
+        }
+    }
+
+    /** What happens to an entry, or why it keeps the whole set from being made. */
+    public enum Action {
+        CREATED,
+        UPDATED,
+        DELETED,
+        UNCHANGED,
+        DENIED,
+        INVALID,
+        CONFLICT
+    }
+
+    /**
+     * The verdict on one item.
+     *
+     * @param md5 of the stored text afterwards; null if there is none, or the item is at fault
+     * @param error null unless the item is at fault
+     */
+    public record Outcome(
+            ConfigKey key,
+            Action action,
+            @Nullable String md5,
+            @Nullable String error) {
+
+        public boolean changes() {
+            return error == null && action != Action.UNCHANGED;
+        }
+    }
+
+    /**
+     * The verdict on a set.
+     *
+     * @param id that of its versions; null if it is refused or changes nothing, and until an upgrade is finalized
+     * @param outcomes in the order of the items
+     */
+    public record Result(@Nullable String id, List<Outcome> outcomes) {
+
+        /** Returns whether an item is at fault, so that nothing changes. */
+        public boolean isRefused() {
+            return outcomes.stream().anyMatch(each -> each.error() != null);
+        }
+    }
+}

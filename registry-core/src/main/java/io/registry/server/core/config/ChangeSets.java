@@ -1,0 +1,234 @@
+package io.registry.server.core.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.config.ChangeSet.Action;
+import io.registry.server.core.config.ChangeSet.Item;
+import io.registry.server.core.config.ChangeSet.Outcome;
+import io.registry.server.core.config.ChangeSet.Result;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ChangeSetMark;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.ConfigCommand.ChangeConfigs;
+import io.registry.server.core.persistent.ConfigStep;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.PersistentStore;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks change sets against one state, and writes each as one command that holds only if its entries are still the same.
+ *
+ * <p><b>Threading</b>: thread-safe. {@link #check} blocks, as the check of a text does.
+ */
+public final class ChangeSets {
+
+    private static final Pattern MD5_OR_EMPTY = Pattern.compile("([0-9a-f]{32})?");
+
+    /**
+     * A set that has been checked.
+     *
+     * @param result what {@link #apply} gives, unless another write comes between
+     * @param command has a step for each item that is not at fault
+     * @param found the state that was checked
+     */
+    public record Checked(Result result, ChangeConfigs command, PersistentState found) {
+
+        public List<Outcome> outcomes() {
+            return result.outcomes();
+        }
+    }
+
+    private final PersistentStore store;
+    private final PersistentLog log;
+    private final LongSupplier ids;
+    private final ConfigOperator configuration;
+
+    ChangeSets(PersistentStore store, PersistentLog log, LongSupplier ids, ConfigOperator configuration) {
+        this.store = store;
+        this.log = log;
+        this.ids = ids;
+        this.configuration = configuration;
+    }
+
+    /** Returns how many entries {@link #apply} takes now. */
+    public int entriesMax() {
+        return isFinalized() ? ChangeSet.ENTRIES_MAX : 1;
+    }
+
+    private boolean isFinalized() {
+        return log.featureLevel() >= FeatureLevel.VERSION_2_0;
+    }
+
+    /** Like the other form, for a caller that may change all entries. */
+    public Checked check(Origin origin, ChangeSet set) {
+        return check(origin, set, key -> null);
+    }
+
+    /**
+     * Judges each item, and writes nothing. Call it after {@link ConfigOperator#catchUp}.
+     *
+     * @param denial says why the caller may not have an entry in the set; null if it may
+     * @throws RegistryException for a fault of the whole set, such as too many bytes or new entries
+     */
+    public Checked check(Origin origin, ChangeSet set, Function<ConfigKey, @Nullable String> denial) {
+        PersistentState state = store.state();
+        WriteContext context = configuration.history().context(origin, set.message());
+        List<ConfigStep> steps = new ArrayList<>();
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Item item : set.items()) {
+            ConfigKey key = item.key();
+            try {
+                ConfigNames.key(key.namespace(), key.group(), key.dataId());
+                String denied = denial.apply(key);
+                if (denied != null) {
+                    throw new RegistryException(ErrorCode.FORBIDDEN, denied);
+                }
+                ConfigStep step = step(item, state);
+                steps.add(step);
+                outcomes.add(outcome(key, state, step.content(state, context)));
+            } catch (RegistryException e) {
+                outcomes.add(new Outcome(key, fault(key, e), null, e.getMessage()));
+            }
+        }
+        checkBytes(steps);
+        configuration.checkRoom(count(outcomes, Action.CREATED) - count(outcomes, Action.DELETED));
+        boolean hasId = isFinalized()
+                && steps.size() == outcomes.size()
+                && outcomes.stream().anyMatch(Outcome::changes);
+        Result result = new Result(hasId ? ChangeSetMark.idOf(context.writeId()) : null, outcomes);
+        return new Checked(result, new ChangeConfigs(steps, context), state);
+    }
+
+    private ConfigStep step(Item item, PersistentState state) {
+        ConfigKey key = item.key();
+        ConfigEntry before = state.configuration().get(key);
+        ConfigEdit edit = item.draft() == null ? null : configuration.checked(key, item.draft(), before, "");
+        ConfigVersion version = item.version();
+        boolean kept = version != null && state.history().version(version.id()) != null;
+        if (version != null && !kept) {
+            edit = ConfigEdit.of(version.entry());
+        }
+        checkExpected(item.expectedMd5(), before);
+        return new ConfigStep(
+                key,
+                before == null ? null : before.writeId(),
+                edit,
+                ids.getAsLong(),
+                version != null && kept ? version.id() : 0);
+    }
+
+    /** The error does not give the present MD5, since the caller need not be allowed to read the entry. */
+    private static void checkExpected(@Nullable String md5, @Nullable ConfigEntry present) {
+        if (md5 == null || md5.equals(present == null ? "" : present.md5())) {
+            return;
+        }
+        if (!MD5_OR_EMPTY.matcher(md5).matches()) {
+            throw Drafts.invalid(
+                    "expectedMd5", UntrustedText.sanitize(md5), "32 lower-case hexadecimal digits, or empty for none");
+        }
+        String found = present == null ? "absent" : md5.isEmpty() ? "exists" : "has another text";
+        throw new RegistryException(
+                ErrorCode.ILLEGAL_STATE, found + " (expected: " + (md5.isEmpty() ? "absent" : "the MD5 " + md5) + ")");
+    }
+
+    private static Outcome outcome(ConfigKey key, PersistentState state, @Nullable ConfigEntry after) {
+        if (after == null) {
+            return new Outcome(key, state.texts(key).isAbsent() ? Action.UNCHANGED : Action.DELETED, null, null);
+        }
+        ConfigEntry before = state.configuration().get(key);
+        Action action =
+                before == null ? Action.CREATED : after.hasContentOf(before) ? Action.UNCHANGED : Action.UPDATED;
+        return new Outcome(key, action, after.md5(), null);
+    }
+
+    /** Throws if the error may be the server's, as when it has no time to check the text. */
+    private static Action fault(ConfigKey key, RegistryException e) {
+        return switch (e.code()) {
+            case FORBIDDEN -> Action.DENIED;
+            case INVALID_PARAMETER, MISSING_PARAMETER -> Action.INVALID;
+            case ILLEGAL_STATE -> Action.CONFLICT;
+            default -> throw new RegistryException(e.code(), key + ": " + e.getMessage());
+        };
+    }
+
+    private static void checkBytes(List<ConfigStep> steps) {
+        long bytes = steps.stream()
+                .flatMap(step -> Stream.ofNullable(step.edit()))
+                .mapToLong(edit -> edit.text().getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        if (steps.size() > 1 && bytes > ChangeSet.BYTES_MAX) {
+            throw Drafts.invalid(
+                    "entries", "texts of " + bytes + " bytes", "at most " + ChangeSet.BYTES_MAX + " in one change set");
+        }
+    }
+
+    private static int count(List<Outcome> outcomes, Action action) {
+        return (int) outcomes.stream().filter(each -> each.action() == action).count();
+    }
+
+    /** Throws {@code OVER_LIMIT} if {@link #apply} would find the persistent state full. */
+    public void checkRoom(Checked checked) {
+        log.checkRoom(checked.command());
+    }
+
+    /**
+     * Writes a set, unless an item is at fault or its entry has changed since the check.
+     *
+     * @throws RegistryException {@code NOT_READY} for more than {@link #entriesMax} entries, and as a publication does
+     */
+    public CompletionStage<Result> apply(Checked checked) {
+        if (checked.result().isRefused()) {
+            return CompletableFuture.completedFuture(checked.result());
+        }
+        return log.propose(isFinalized() || checked.outcomes().size() > 1 ? checked.command() : single(checked))
+                .thenApply(done -> done == CommandResult.DONE ? checked.result() : overtaken(checked));
+    }
+
+    /** The same for members of 1.7.0, except that a publication misses a concurrent deletion. This goes in 2.1.0. */
+    private static ConfigCommand single(Checked checked) {
+        ConfigStep step = checked.command().steps().get(0);
+        WriteContext context = checked.command().context();
+        ConfigEntry before = checked.found().configuration().get(step.key());
+        String md5 = before == null ? "" : before.md5();
+        if (step.edit() != null) {
+            return new ConfigCommand.PublishConfig(step.key(), step.edit(), md5, context);
+        }
+        return step.versionId() == 0
+                ? new ConfigCommand.DeleteConfigIf(step.key(), md5, context)
+                : new ConfigCommand.RollBackConfig(step.key(), step.versionId(), md5, context);
+    }
+
+    /** An entry that was created and deleted again leaves no trace of the conflict, so then all are named. */
+    private Result overtaken(Checked checked) {
+        PersistentState state = store.state();
+        List<ConfigStep> steps = checked.command().steps();
+        boolean traceless = steps.stream().allMatch(step -> step.fits(state));
+        List<Outcome> outcomes = new ArrayList<>(checked.outcomes());
+        for (int i = 0; i < steps.size(); i++) {
+            if (traceless || !steps.get(i).fits(state)) {
+                String error = (traceless ? "may have been " : "")
+                        + "changed by another write during this call (expected: no change)";
+                outcomes.set(i, new Outcome(steps.get(i).key(), Action.CONFLICT, null, error));
+            }
+        }
+        return new Result(null, outcomes);
+    }
+}

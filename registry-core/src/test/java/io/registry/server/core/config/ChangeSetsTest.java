@@ -1,0 +1,318 @@
+package io.registry.server.core.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.core.FakeLog;
+import io.registry.server.core.config.ChangeSet.Action;
+import io.registry.server.core.config.ChangeSet.Item;
+import io.registry.server.core.config.ChangeSet.Outcome;
+import io.registry.server.core.config.ChangeSet.Result;
+import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ChangeSetMark;
+import io.registry.server.core.model.config.ConfigChange;
+import io.registry.server.core.model.config.ConfigEntry;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.model.config.ConfigVersion;
+import io.registry.server.core.persistent.BoundedLog;
+import io.registry.server.core.persistent.CommandCodec;
+import io.registry.server.core.persistent.CommandResult;
+import io.registry.server.core.persistent.FeatureLevel;
+import io.registry.server.core.persistent.PersistentCommand;
+import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentState;
+import io.registry.server.core.persistent.PersistentStore;
+import io.registry.server.core.persistent.StateCodec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Change sets on a log whose commits the test orders. {@code -Dsim.first} and {@code -Dsim.count} choose the seeds. */
+class ChangeSetsTest {
+
+    private static final Origin ALICE =
+            Origin.of(Origin.Protocol.HTTP, "127.0.0.7").as("alice");
+    private static final List<ConfigKey> KEYS =
+            IntStream.range(0, 6).mapToObj(i -> new ConfigKey("", "G", "e" + i)).toList();
+    private static final ConfigKey A = KEYS.get(0);
+    private static final ConfigKey B = KEYS.get(1);
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Proposal(byte[] entry, CompletableFuture<CommandResult> done) {}
+
+    /** What a writer has asked for. A null text is a deletion. */
+    private record Pending(
+            List<Item> items, Map<ConfigKey, @Nullable String> texts, CompletableFuture<Result> result) {}
+
+    private final PersistentStore store = new PersistentStore();
+    private final List<Proposal> proposals = new ArrayList<>();
+    private long lastId;
+
+    private final PersistentLog log = new FakeLog() {
+        @Override
+        public CompletionStage<CommandResult> propose(PersistentCommand command) {
+            if (command.featureLevel() > featureLevel()) {
+                throw new RegistryException(ErrorCode.NOT_READY, "needs level " + command.featureLevel());
+            }
+            proposals.add(new Proposal(CommandCodec.encode(command), new CompletableFuture<>()));
+            return proposals.get(proposals.size() - 1).done();
+        }
+
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.of(store.state());
+        }
+    };
+
+    private final ConfigOperator configuration = operator(log, KEYS.size() + 1);
+    private final ChangeSets sets = configuration.changeSets();
+
+    ChangeSetsTest() {
+        store.apply(FeatureLevel.commit(FeatureLevel.SUPPORTED));
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("sim.first", 1);
+        return LongStream.range(first, first + Long.getLong("sim.count", 20));
+    }
+
+    /** Writers propose on states that are stale by the time of the commit. A restart replays the log after a snapshot. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aSetIsAllOrNothingUnderConcurrentWritersRestartsAndSnapshots(long seed) throws IOException {
+        Random random = new Random(seed);
+        Map<ConfigKey, @Nullable String> model = new HashMap<>();
+        List<Pending> pending = new ArrayList<>();
+        List<byte[]> sinceSnapshot = new ArrayList<>();
+        byte[] snapshot = snapshot();
+        List<Boolean> refusals = new ArrayList<>();
+        for (int step = 0; step < 300; step++) {
+            int choice = random.nextInt(20);
+            if (choice == 0) {
+                snapshot = snapshot();
+                sinceSnapshot.clear();
+            } else if (choice == 1) {
+                PersistentState before = store.state();
+                store.restore(StateCodec.read(new ByteArrayInputStream(snapshot)));
+                sinceSnapshot.forEach(this::apply);
+                assertThat(store.state()).isEqualTo(before);
+            } else if (choice < 10 && pending.size() < 4 || pending.isEmpty()) {
+                pending.add(propose(random, "text " + step));
+            } else {
+                int next = random.nextInt(pending.size());
+                sinceSnapshot.add(proposals.get(next).entry());
+                refusals.add(commit(proposals.remove(next), pending.remove(next), model));
+            }
+            for (ConfigKey key : KEYS) {
+                assertThat(text(key)).as("%s at step %s", key, step).isEqualTo(model.get(key));
+            }
+        }
+        assertThat(refusals).contains(true, false);
+        assertThat(store.state().configuration().values()).map(ConfigEntry::id).doesNotHaveDuplicates();
+    }
+
+    private Pending propose(Random random, String text) {
+        List<ConfigKey> keys = new ArrayList<>(KEYS);
+        Collections.shuffle(keys, random);
+        Map<ConfigKey, @Nullable String> texts = new HashMap<>();
+        if (random.nextInt(4) == 0) {
+            texts.put(keys.get(0), text);
+            var single = configuration.publish(ALICE, keys.get(0), draft(text), "");
+            return new Pending(
+                    List.of(),
+                    texts,
+                    single.thenApply(done -> new Result(null, List.of())).toCompletableFuture());
+        }
+        List<Item> items = new ArrayList<>();
+        for (ConfigKey key : keys.subList(0, 2 + random.nextInt(3))) {
+            List<ConfigVersion> versions = store.state().history().versions(key);
+            int kind = random.nextInt(4);
+            if (kind == 0) {
+                items.add(Item.delete(key, md5(key)));
+                texts.put(key, null);
+            } else if (kind == 1 && !versions.isEmpty()) {
+                ConfigVersion version = versions.get(random.nextInt(versions.size()));
+                items.add(Item.restore(md5(key), version));
+                texts.put(key, version.entry().text());
+            } else {
+                items.add(Item.put(key, md5(key), draft(text)));
+                texts.put(key, text);
+            }
+        }
+        return new Pending(items, texts, start(items).toCompletableFuture());
+    }
+
+    /** Returns whether the write was refused. */
+    private boolean commit(Proposal proposal, Pending write, Map<ConfigKey, @Nullable String> model) {
+        List<ConfigKey> stale = write.items().stream()
+                .filter(item -> !md5(item.key()).equals(item.expectedMd5()))
+                .map(Item::key)
+                .toList();
+        List<ConfigKey> altered = write.texts().keySet().stream()
+                .filter(key -> !Objects.equals(model.get(key), write.texts().get(key)))
+                .toList();
+        PersistentState before = store.state();
+        PersistentStore.Applied applied = apply(proposal.entry());
+        proposal.done().complete(applied.result());
+        Result result = write.result().join();
+        if (result.isRefused()) {
+            assertThat(store.state()).isSameAs(before);
+            assertThat(result.outcomes().stream().filter(each -> each.action() == Action.CONFLICT))
+                    .map(Outcome::key)
+                    .containsAll(stale);
+            return true;
+        }
+        assertThat(stale).isEmpty();
+        model.putAll(write.texts());
+        assertThat(applied.change().configs()).map(ConfigChange::key).containsAll(altered);
+        if (!write.items().isEmpty()) {
+            assertThat(result.outcomes().stream().filter(Outcome::changes))
+                    .map(Outcome::key)
+                    .containsExactlyInAnyOrderElementsOf(altered);
+            String id = Objects.requireNonNullElse(result.id(), "none");
+            assertThat(store.state().history().ofChangeSet(id))
+                    .allMatch(version -> new ChangeSetMark(id, altered.size()).equals(version.changeSet()))
+                    .map(ConfigVersion::key)
+                    .containsExactlyInAnyOrderElementsOf(altered);
+        }
+        return false;
+    }
+
+    @Test
+    void untilTheUpgradeIsFinalizedASetHasOneEntryAndKeepsItsCondition() {
+        store.apply(FeatureLevel.commit(FeatureLevel.BASELINE));
+        assertThat(sets.entriesMax()).isOne();
+        assertThatThrownBy(() -> write(Item.put(A, "", draft("a")), Item.put(B, "", draft("b"))))
+                .hasMessageContaining("needs level 14");
+
+        var overtaken = sets.check(ALICE, new ChangeSet(List.of(Item.put(A, "", draft("late"))), ""));
+        assertThat(write(Item.put(A, "", draft("a"))).id()).isNull();
+        assertThat(committed(sets.apply(overtaken)).outcomes())
+                .map(Outcome::action)
+                .containsExactly(Action.CONFLICT);
+        write(Item.delete(A, md5(A)));
+        assertThat(text(A)).isNull();
+        write(Item.restore("", store.state().history().versions(A).get(0)));
+
+        assertThat(text(A)).isEqualTo("a");
+        assertThat(store.state().history().all()).hasSize(3).allMatch(version -> version.changeSet() == null);
+    }
+
+    @Test
+    void aVersionThatTheHistoryHasDroppedIsRestoredWhole() {
+        write(Item.put(A, "", new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x"))));
+        ConfigVersion first = store.state().history().versions(A).get(0);
+        for (int i = 0; i < 3; i++) {
+            write(Item.put(A, md5(A), new ConfigOperator.Draft("a: " + i, "yaml", "", "", "", List.of())));
+        }
+        assertThat(store.state().history().version(first.id())).isNull();
+
+        write(Item.restore(md5(A), first));
+
+        assertThat(first.entry().hasContentOf(Objects.requireNonNull(configuration.get(A))))
+                .isTrue();
+    }
+
+    @Test
+    void theVersionsOfARewindFormAChangeSet() {
+        write(Item.put(A, "", draft("a")), Item.put(B, "", draft("b")));
+
+        committed(configuration.history().rewind(ALICE, "", 0, null, true));
+
+        ChangeSetMark mark = store.state().history().versions(A).get(0).changeSet();
+        assertThat(store.state()
+                        .history()
+                        .ofChangeSet(Objects.requireNonNull(mark).id()))
+                .map(version -> version.change() + " " + version.key().dataId())
+                .containsExactly("DELETED e0", "DELETED e1");
+    }
+
+    @Test
+    void theBoundsOfTheStoreApplyToTheSetAsAWhole() {
+        write(Item.put(A, "", draft("a")));
+        ChangeSets small =
+                operator(new BoundedLog(log, store, 10_000, () -> false), 1).changeSets();
+        Item large = Item.put(B, "", draft("b".repeat(20_000)));
+
+        assertThatThrownBy(() -> small.check(ALICE, new ChangeSet(List.of(large), "")))
+                .hasMessageContaining("configuration entries: 1 and 1 more");
+        var renamed = small.check(ALICE, new ChangeSet(List.of(large, Item.delete(A, md5(A))), ""));
+        assertThatThrownBy(() -> small.checkRoom(renamed)).hasMessageContaining("bytes of persistent state");
+        assertThatThrownBy(() -> committed(small.apply(renamed))).hasMessageContaining("bytes of persistent state");
+        assertThatThrownBy(() -> start(KEYS.stream()
+                        .map(key -> Item.put(key, null, draft("\u00e9".repeat(500_000))))
+                        .toList()))
+                .hasMessageContaining("texts of 6000000 bytes (expected: at most 5242880");
+        assertThat(proposals).isEmpty();
+    }
+
+    private ConfigOperator operator(PersistentLog through, int entriesMax) {
+        return new ConfigOperator(
+                store,
+                through,
+                () -> 1_000 + lastId,
+                () -> ++lastId,
+                () -> true,
+                new ConfigOperator.Limits(
+                        2 << 20, entriesMax, new HistoryOperator.Limits(3, Duration.ofHours(1), 1 << 20)),
+                ConfigOperator.TextCheck.NONE,
+                null);
+    }
+
+    private CompletionStage<Result> start(List<Item> items) {
+        return sets.apply(sets.check(ALICE, new ChangeSet(items, "")));
+    }
+
+    private Result write(Item... items) {
+        return committed(start(List.of(items)));
+    }
+
+    private <T> T committed(CompletionStage<T> write) {
+        Proposal proposal = proposals.remove(0);
+        proposal.done().complete(apply(proposal.entry()).result());
+        return write.toCompletableFuture().join();
+    }
+
+    private PersistentStore.Applied apply(byte[] entry) {
+        return store.apply(CommandCodec.decode(ByteBuffer.wrap(entry)));
+    }
+
+    private byte[] snapshot() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        StateCodec.write(store.state(), out);
+        return out.toByteArray();
+    }
+
+    private @Nullable String text(ConfigKey key) {
+        ConfigEntry entry = configuration.get(key);
+        return entry == null ? null : entry.text();
+    }
+
+    private String md5(ConfigKey key) {
+        ConfigEntry entry = configuration.get(key);
+        return entry == null ? "" : entry.md5();
+    }
+
+    private static ConfigOperator.Draft draft(String text) {
+        return new ConfigOperator.Draft(text, null, "", null, null, null);
+    }
+}
