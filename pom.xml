@@ -360,6 +360,10 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
+            <!-- Keeps the commands from the contexts and logins of the user who runs the tests. -->
+            <environmentVariables>
+              <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -458,6 +462,10 @@
         <version>${surefire-plugin.version}</version>
         <configuration>
           <argLine>${test.jvm-options} ${test.jit} ${test.soak}</argLine>
+          <!-- Keeps the commands from the contexts and logins of the user who runs the tests. -->
+          <environmentVariables>
+            <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

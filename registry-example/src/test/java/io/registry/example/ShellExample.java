@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * A command of a {@code console} block in the manual, with the output below it.
  *
  * <p>A command starts with {@code "$ curl "} or {@code "$ bin/registry "}, and continues after a backslash. In the output, white space is ignored,
- * {@code …} stands for any text, and a time in milliseconds for any other time.
+ * {@code …} stands for any text, and a time in milliseconds for any other time. The line in which a write names its server is not shown.
  *
  * @param place the page and the line of the block
  */
@@ -91,7 +91,7 @@ record ShellExample(String place, String command, String output) {
     boolean shows(String actual) {
         String expected =
                 Stream.of(normalize(output).split("…", -1)).map(Pattern::quote).collect(Collectors.joining(".*?"));
-        return normalize(actual).matches(expected);
+        return normalize(actual.replaceFirst("(?m)^writing to .*", "")).matches(expected);
     }
 
     private List<String> arguments() {

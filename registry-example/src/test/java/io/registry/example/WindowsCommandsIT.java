@@ -79,6 +79,15 @@ class WindowsCommandsIT extends OnWindows {
     }
 
     @Test
+    void aLoginIsRemembered() throws IOException {
+        String home = "set XDG_CONFIG_HOME=%USERPROFILE%";
+        windows.run(home, LOGIN, REGISTRY + "login");
+
+        assertThat(windows.run(home, REGISTRY + "user list")).contains("nacos");
+        windows.run(home, REGISTRY + "logout");
+    }
+
+    @Test
     void filesAndPipesKeepTheirBytes() throws IOException {
         Files.writeString(windows.file("原 文.txt"), "超时\r\nnot in GBK: 😀\nend");
 

@@ -12,13 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.AclEntry;
-import java.nio.file.attribute.AclEntryPermission;
-import java.nio.file.attribute.AclEntryType;
-import java.nio.file.attribute.AclFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -164,14 +157,14 @@ public final class ConfigFiles {
 
     private void createDirectory() throws IOException {
         Files.createDirectories(directory);
-        restrictToOwner(directory, "rwx------");
+        OwnerOnly.restrict(directory, "rwx------");
     }
 
     private void write(Path file, Config config, long modifiedMillis) throws IOException {
         createDirectory();
         Path unfinished = Files.createTempFile(directory, null, ".unfinished");
         try {
-            restrictToOwner(unfinished, "rw-------");
+            OwnerOnly.restrict(unfinished, "rw-------");
             String content = String.join(
                     "\n",
                     config.dataId(),
@@ -185,23 +178,6 @@ public final class ConfigFiles {
         } finally {
             Files.deleteIfExists(unfinished);
         }
-    }
-
-    private static void restrictToOwner(Path path, String permissions) throws IOException {
-        PosixFileAttributeView posix = Files.getFileAttributeView(path, PosixFileAttributeView.class);
-        if (posix != null) {
-            posix.setPermissions(PosixFilePermissions.fromString(permissions));
-            return;
-        }
-        AclFileAttributeView acl = Files.getFileAttributeView(path, AclFileAttributeView.class);
-        if (acl == null) {
-            throw new IOException("the file system cannot restrict a file to its owner");
-        }
-        acl.setAcl(List.of(AclEntry.newBuilder()
-                .setType(AclEntryType.ALLOW)
-                .setPrincipal(acl.getOwner())
-                .setPermissions(EnumSet.allOf(AclEntryPermission.class))
-                .build()));
     }
 
     private @Nullable ConfigVersion read(Entry key) {

@@ -24,11 +24,7 @@ public final class AboutCommand {
 
             """;
 
-    private static final String OPTIONS = """
-
-            Common options, before or after the command:
-              --server ADDRESS    The server to call. The default is 127.0.0.1:8848.
-              -n, --namespace ID  The namespace to work in. The default is public.
+    private static final String SETTINGS = """
 
             Common settings of a server, with their defaults:
               --server.port=8848            The HTTP port. The gRPC port is 1000 higher.
@@ -55,10 +51,11 @@ public final class AboutCommand {
     }
 
     static String help() {
-        return EXAMPLES + USAGE + Commands.list() + OPTIONS;
+        return EXAMPLES + USAGE + Commands.list() + "\nThe server and the login, before or after the command:\n"
+                + Commands.connectionHelp().optionList() + SETTINGS;
     }
 
-    static String versionLine() {
+    private static String versionLine() {
         return "registry-server " + version();
     }
 

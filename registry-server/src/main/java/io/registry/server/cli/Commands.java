@@ -18,6 +18,7 @@ import io.registry.server.cli.naming.TrafficCommands;
 import io.registry.server.cli.naming.ZoneCommand;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Printable;
+import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
@@ -48,7 +50,7 @@ public final class Commands {
 
     /** The options of many commands that take a value. Before the command, any other needs the form --name=value. */
     private static final Set<String> SHARED_OPTIONS =
-            Set.of("-n", "--namespace", "-g", "--group", "--server", "--user", "--token", "--ca-file");
+            Set.of("-n", "--namespace", "-g", "--group", "--server", "--user", "--token", "--ca-file", "--context");
 
     /** {@code type} is null for a group of commands. */
     private record Row(String name, @Nullable Class<? extends Subcommand> type, String summary, List<Row> members) {}
@@ -166,7 +168,18 @@ public final class Commands {
                         "Move from Nacos, or back",
                         row("import", TransferCommand.Import.class),
                         row("export", TransferCommand.Export.class)),
-                task("Set up your shell", row("completion", Completion.class)));
+                task(
+                        "Set up your shell",
+                        group(
+                                "context",
+                                "Gives names to servers, and chooses the one to use.",
+                                row("set", ContextCommand.Define.class),
+                                row("use", ContextCommand.Use.class),
+                                row("list", ContextCommand.ListAll.class),
+                                row("delete", ContextCommand.Delete.class)),
+                        row("login", LoginCommand.In.class),
+                        row("logout", LoginCommand.Out.class),
+                        row("completion", Completion.class)));
     }
 
     private static Row group(String name, String summary, Row... members) {
@@ -181,7 +194,8 @@ public final class Commands {
             description = {
                 "Prints the completion script for bash and zsh.",
                 "Load it with: source <(registry completion)"
-            })
+            },
+            footer = "registry completion")
     static final class Completion implements Subcommand {
         @Override
         public int run(Terminal terminal) {
@@ -265,7 +279,7 @@ public final class Commands {
     public static int run(String[] args, Terminal terminal) {
         if (!namesCommand(args)) {
             terminal.out().println(AboutCommand.answer(args));
-            return 0;
+            return answered(args, word -> word.startsWith("-"), 0, terminal);
         }
         List<String> words = commandFirst(args);
         ParseResult parsed;
@@ -274,17 +288,60 @@ public final class Commands {
         } catch (ParameterException e) {
             return refuse(e.getCommandLine(), UsageErrors.describe(e, words), terminal);
         }
-        while (parsed.hasSubcommand() && !parsed.isUsageHelpRequested() && !parsed.isVersionHelpRequested()) {
+        while (parsed.hasSubcommand() && !parsed.isUsageHelpRequested()) {
             parsed = parsed.subcommand();
         }
         CommandLine line = parsed.commandSpec().commandLine();
-        if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
-            terminal.out().println(parsed.isUsageHelpRequested() ? help(line) : AboutCommand.versionLine());
-            return 0;
+        if (parsed.isUsageHelpRequested()) {
+            terminal.out().println(help(line));
+            int names = parsed.commandSpec().qualifiedName().split(" ", -1).length - 1;
+            return answered(
+                    args, word -> word.equals("help") || AboutCommand.HELP_FLAGS.contains(word), names, terminal);
         }
         return parsed.commandSpec().userObject() instanceof Subcommand command
                 ? execute(command, parsed, terminal)
                 : refuse(line, UsageErrors.noCommand(parsed.commandSpec()), terminal);
+    }
+
+    /**
+     * Returns the exit code after the help or the version. With further arguments, as in {@code config apply -h HOST},
+     * the caller may have meant the command to run.
+     */
+    private static int answered(String[] args, Predicate<String> asks, int names, Terminal terminal) {
+        if (Arrays.stream(args).filter(asks.negate()).count() <= names) {
+            return 0;
+        }
+        terminal.note("nothing was done, since an option asks for the help or the version");
+        return Subcommand.ERROR;
+    }
+
+    /** Returns null for a command that calls no server. */
+    private static @Nullable ServerOptions connection(CommandSpec spec) {
+        for (CommandSpec mixin : spec.mixins().values()) {
+            ServerOptions found = mixin.userObject() instanceof ServerOptions options ? options : connection(mixin);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /** Leaves the options of the connection to the general help. Only after parsing. */
+    private static CommandLine.Help withoutConnection(CommandLine line) {
+        CommandSpec spec = line.getCommandSpec();
+        if (connection(spec) != null) {
+            connectionHelp()
+                    .commandSpec()
+                    .options()
+                    .forEach(option -> spec.remove(spec.findOption(option.longestName())));
+        }
+        return line.getHelp();
+    }
+
+    static CommandLine.Help connectionHelp() {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(new ServerOptions());
+        spec.usageMessage().sortOptions(false).width(HELP_WIDTH);
+        return new CommandLine.Help(spec, noColours());
     }
 
     private static int execute(Subcommand command, ParseResult parsed, Terminal terminal) {
@@ -292,7 +349,8 @@ public final class Commands {
         String reason;
         try {
             UsageErrors.check(parsed);
-            int code = command.run(terminal);
+            ServerOptions connection = connection(parsed.commandSpec());
+            int code = command.run(connection == null ? terminal : connection.inContext(terminal));
             if (command.printsReport() || !terminal.out().checkError()) {
                 return code;
             }
@@ -322,7 +380,9 @@ public final class Commands {
         PrintStream errors = errors(line, terminal);
         errors.println(Printable.line(name(line) + ": " + reason));
         errors.print(
-                line.getParent() == null ? AboutCommand.USAGE : line.getHelp().fullSynopsis());
+                line.getParent() == null
+                        ? AboutCommand.USAGE
+                        : withoutConnection(line).fullSynopsis());
         return Subcommand.ERROR;
     }
 
@@ -337,9 +397,19 @@ public final class Commands {
     }
 
     private static String help(CommandLine line) {
-        return line.getParent() == null
-                ? AboutCommand.help()
-                : line.getUsageMessage().stripTrailing();
+        if (line.getParent() == null) {
+            return AboutCommand.help();
+        }
+        CommandSpec spec = line.getCommandSpec();
+        // The footer has the examples, which picocli would wrap and format.
+        String[] examples = spec.usageMessage().footer();
+        spec.usageMessage().footer(new String[0]);
+        withoutConnection(line);
+        return line.getUsageMessage().stripTrailing()
+                + (examples.length == 0 ? "" : "\n\nExamples:\n  " + String.join("\n  ", examples))
+                + (connection(spec) == null
+                        ? ""
+                        : "\n\n\"registry help\" shows the options that choose the server and the login.");
     }
 
     /** Returns a line for each command, below the heading of its task. */
@@ -384,10 +454,6 @@ public final class Commands {
                 .addOption(OptionSpec.builder("-h", "-?", "--help")
                         .usageHelp(true)
                         .description("Prints this help.")
-                        .build())
-                .addOption(OptionSpec.builder("-V", "--version")
-                        .versionHelp(true)
-                        .hidden(true)
                         .build());
         spec.usageMessage()
                 .synopsisHeading("usage: ")

@@ -33,7 +33,7 @@ final class UsageErrors {
             if (argument.startsWith("-") && argument.length() > 1) {
                 String name = argument.replaceFirst("(?s)^(--[\\w.-]*|-.).*", "$1");
                 List<String> known = command.options().stream()
-                        .filter(option -> !option.usageHelp() && !option.versionHelp())
+                        .filter(option -> !option.usageHelp())
                         .map(OptionSpec::longestName)
                         .toList();
                 return name + ": unknown option (expected: " + (known.isEmpty() ? "none" : String.join(" or ", known))

@@ -18,6 +18,11 @@ public interface Credentials {
         return false;
     }
 
+    /** Returns what to tell the user of the reason that the server gave for a denial. */
+    default String explain(String denial) {
+        return denial;
+    }
+
     /** Called after each successful call. */
     default void accepted() {}
 

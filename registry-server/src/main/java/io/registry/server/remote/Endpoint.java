@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -63,6 +64,7 @@ public final class Endpoint {
     private final int bodyBytesMax;
     private final AtomicInteger current = new AtomicInteger();
     private final TlsProbe tlsProbe = new TlsProbe();
+    private final AtomicReference<Runnable> beforeWrite = new AtomicReference<>(() -> {});
 
     /**
      * Connects to nothing yet.
@@ -96,6 +98,11 @@ public final class Endpoint {
         System.setProperty(name, others == null ? "host" : others + ",host");
     }
 
+    /** Sets what runs once, before the first call that may change something. */
+    public void beforeFirstWrite(Runnable step) {
+        beforeWrite.set(step);
+    }
+
     /** Returns the address that the next call goes to. */
     String address() {
         return hosts.get(current.get()).base().getAuthority();
@@ -103,6 +110,9 @@ public final class Endpoint {
 
     /** Tries each address at most once. If all fail, an error response says more than silence, and is returned. */
     Answer send(Call call, String authorization, boolean streams) throws RemoteException, InterruptedException {
+        if (!call.repeatable()) {
+            beforeWrite.getAndSet(() -> {}).run();
+        }
         Set<String> silent = new LinkedHashSet<>();
         Answer failed = null;
         int first = current.get();

@@ -28,7 +28,7 @@ public final class Json {
      *
      * @throws JacksonException unless the body is one JSON value
      */
-    static JsonNode parse(byte[] body) {
+    public static JsonNode parse(byte[] body) {
         try (JsonParser parser = PARSERS.createParser(ObjectReadContext.empty(), body)) {
             JsonNode value = parser.nextToken() == null ? MissingNode.getInstance() : value(parser);
             if (parser.nextToken() != null) {

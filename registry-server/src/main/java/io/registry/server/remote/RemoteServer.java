@@ -76,18 +76,22 @@ public final class RemoteServer {
         @Override
         public boolean renew(String denied) throws RemoteException, InterruptedException {
             if (denied.equals(authorization)) {
-                Call call = Call.of("POST", speaksV3() ? "v3/auth/user/login" : "v1/auth/login")
-                        .with("username", user)
-                        .with("password", password)
-                        .asRead();
-                RemoteServer server = as(this);
-                String issued = Json.text(data(server.parse(call, server.send(call, "", false))), "accessToken");
-                if (!TOKEN.matcher(issued).matches()) {
-                    throw RemoteException.unusable(address() + " gave no token for the login of " + user);
-                }
-                authorization = "Bearer " + issued;
+                authorization = "Bearer " + Json.text(logIn(), "accessToken");
             }
             return true;
+        }
+
+        JsonNode logIn() throws RemoteException, InterruptedException {
+            Call call = Call.of("POST", speaksV3() ? "v3/auth/user/login" : "v1/auth/login")
+                    .with("username", user)
+                    .with("password", password)
+                    .asRead();
+            RemoteServer server = as(this);
+            JsonNode answer = data(server.parse(call, server.send(call, "", false)));
+            if (!TOKEN.matcher(Json.text(answer, "accessToken")).matches()) {
+                throw RemoteException.unusable(address() + " gave no token for the login of " + user);
+            }
+            return answer;
         }
     }
 
@@ -162,6 +166,11 @@ public final class RemoteServer {
         Session session = new Session(user, password);
         session.renew("");
         return as(session);
+    }
+
+    /** Logs in once, and returns the answer with {@code accessToken} and {@code tokenTtl}. */
+    public JsonNode logIn(String user, String password) throws RemoteException, InterruptedException {
+        return new Session(user, password).logIn();
     }
 
     public RemoteServer as(Credentials caller) {
@@ -295,7 +304,7 @@ public final class RemoteServer {
                 && !credentials.password().isEmpty()) {
             return "wrong user name or password";
         }
-        return shown(given, status == 409 ? CONFLICT_MAX : REASON_MAX);
+        return shown(status == 403 ? credentials.explain(given) : given, status == 409 ? CONFLICT_MAX : REASON_MAX);
     }
 
     /** A server may quote the request in its error. */

@@ -40,7 +40,28 @@ class HelpTest {
     @ParameterizedTest
     @ValueSource(strings = {"help config get", "config help get", "--help config get", "config get -h"})
     void helpExplainsACommand(String line) {
-        assertThat(shell.ok(line)).startsWith("usage: registry config get ");
+        assertThat(shell.ok(line)).startsWith("usage: registry config get ").doesNotContain("--server");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "config put a --text=b --version",
+                "config put a --text=b -V",
+                "--version config put a --text=b",
+                "config put a --text=b -h 127.0.0.1",
+                "-h config put a --text=b",
+                "--server.port=1 config put a --text=b --version"
+            })
+    void aCommandThatDidNotRunDoesNotSucceed(String line) {
+        assertThat(shell.run(line).is(2).err()).containsAnyOf("unknown option", "nothing was done");
+        shell.run("config get a").is(1);
+    }
+
+    @Test
+    void theGeneralHelpAndTheCompletionHaveTheOptionsOfTheConnection() {
+        assertThat(shell.ok("help")).contains("--server=ADDRESS", "--context=NAME", "REGISTRY_CLI_TOKEN");
+        assertThat(shell.ok("completion")).contains("'--ca-file' '--context'", "logout");
     }
 
     @ParameterizedTest

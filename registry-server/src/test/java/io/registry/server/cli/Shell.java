@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Runs commands in this JVM, always with an address, so that none reaches the default port. */
 public record Shell(Map<String, String> environment) {
 
-    public record Ended(int code, String out, String err) {
+    /** {@code target} is where the command said that it writes to, or empty; {@code err} lacks that line. */
+    public record Ended(int code, String out, String err, String target) {
         public Ended is(int expected) {
             assertThat(code).as(out + err).isEqualTo(expected);
             return this;
@@ -89,6 +92,11 @@ public record Shell(Map<String, String> environment) {
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         environment,
                         attached));
-        return new Ended(code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        Matcher target = Pattern.compile("(?m)^writing to (.*)\\R").matcher(err.toString(StandardCharsets.UTF_8));
+        return new Ended(
+                code,
+                out.toString(StandardCharsets.UTF_8),
+                target.replaceFirst(""),
+                target.find(0) ? target.group(1) : "");
     }
 }

@@ -7,12 +7,12 @@ import picocli.CommandLine.Option;
 /** The namespace that a command works in. */
 public final class NamespaceOption {
 
-    private static final String VARIABLE = ServerOptions.VARIABLES + "NAMESPACE";
+    static final String VARIABLE = ServerOptions.VARIABLES + "NAMESPACE";
 
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "ID",
-            description = "Default: $" + VARIABLE + ", or public.")
+            description = "Default: $" + VARIABLE + ", that of the context, or public.")
     private String namespace = "";
 
     void refuseEmpty(Terminal terminal) throws UsageError {

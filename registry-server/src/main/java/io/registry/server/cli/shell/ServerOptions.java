@@ -3,6 +3,7 @@ package io.registry.server.cli.shell;
 import io.registry.api.text.SavedText;
 import io.registry.server.remote.Credentials;
 import io.registry.server.remote.Endpoint;
+import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,11 +18,15 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** The options that say which server a command calls, and as whom. */
 public final class ServerOptions {
@@ -35,6 +40,10 @@ public final class ServerOptions {
     public static final String ADMIN_PASSWORD = "REGISTRY_ACCESS_ADMIN_PASSWORD";
     private static final String USER = VARIABLES + "USER";
     private static final String CA_FILE = VARIABLES + "CA_FILE";
+    private static final String CONTEXT = VARIABLES + "CONTEXT";
+
+    public static final List<String> OVER_CONTEXTS = List.of(SERVER, CONTEXT, NamespaceOption.VARIABLE);
+    public static final String ADDRESSES = "HOST:PORT or a URL; several with commas between them.";
 
     /** Fits the longest text of Nacos, 10 MB, in JSON. Longer lists are read in pages. */
     public static final int RESPONSE_BYTES_MAX = 32 << 20;
@@ -44,14 +53,13 @@ public final class ServerOptions {
     @Option(
             names = "--server",
             paramLabel = "ADDRESS",
-            description = "HOST:PORT or a URL; several with commas between them. Default: $" + SERVER
-                    + ", or 127.0.0.1:8848.")
+            description = ADDRESSES + " Default: $" + SERVER + ", that of the context, or 127.0.0.1:8848.")
     private String server = "";
 
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "Default: $" + USER + ", or nacos. The password is in $" + PASSWORD + " or $" + ADMIN_PASSWORD
+            description = "Default: $" + USER + ", the one who has logged in, or nacos. The password is in $" + PASSWORD
                     + ", or asked for.")
     private String user = "";
 
@@ -67,20 +75,87 @@ public final class ServerOptions {
             description = "The certificates to trust, as PEM. Default: $" + CA_FILE + ", or the JVM's.")
     private Path caFile = Path.of("");
 
-    /** Calls with the token or password that is set, or else anonymously until that is denied. */
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "A named server and namespace. Default: $" + CONTEXT + ", or the one in use.")
+    private String context = "";
+
+    /**
+     * Returns the terminal with the values of the context as variables, so that nothing else needs to know of contexts.
+     * An option wins over a variable, and that over the file. A command that names a server gets nothing from the
+     * context in use, whose namespace and certificates belong to another one.
+     */
+    public Terminal inContext(Terminal terminal) throws UsageError, IOException {
+        Map<String, String> variables = new HashMap<>(terminal.environment());
+        variables.remove(CONTEXT);
+        if (!context.isEmpty() || (server.isEmpty() && !variables.containsKey(SERVER))) {
+            terminal.refuseEmpty(context, CONTEXT, "the name of a context");
+            ContextFile file = ContextFile.read(terminal);
+            String name = terminal.setting(context, CONTEXT, file.current());
+            if (!name.isEmpty()) {
+                JsonNode values = file.context(context.isEmpty() ? CONTEXT : "--context", name);
+                BiConsumer<String, String> set = context.isEmpty() ? variables::putIfAbsent : variables::put;
+                set.accept(SERVER, Json.required(values, "server"));
+                set.accept(NamespaceOption.VARIABLE, Json.required(values, "namespaceId"));
+                if (!Json.text(values, "caFile").isEmpty()) {
+                    set.accept(CA_FILE, Json.text(values, "caFile"));
+                }
+                set.accept(CONTEXT, server.isEmpty() ? name : "");
+            }
+        }
+        return new Terminal(terminal.in(), terminal.out(), terminal.err(), variables, terminal.attached());
+    }
+
+    /** Calls with the token or password that is set, or the remembered login, or else anonymously until that is denied. */
     public RemoteServer connect(Terminal terminal) throws UsageError, IOException {
-        return connect(terminal, false);
+        return connect(terminal, false, "");
     }
 
     /** A change in a namespace, or its review, must not fall back to the default server or namespace by accident. */
     public RemoteServer connectToChange(Terminal terminal, NamespaceOption namespace) throws UsageError, IOException {
+        terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
         namespace.refuseEmpty(terminal);
-        return connectToChange(terminal);
+        return connect(terminal, false, ", namespace " + namespace.get(terminal));
     }
 
     public RemoteServer connectToChange(Terminal terminal) throws UsageError, IOException {
         terminal.refuseEmpty(server, SERVER, "HOST:PORT or a URL");
         return connect(terminal);
+    }
+
+    /** For calls that need a login in every access mode, so that no denial is recorded first. */
+    public RemoteServer logIn(Terminal terminal) throws UsageError, IOException {
+        return connect(terminal, true, "");
+    }
+
+    public RemoteServer anonymous(Terminal terminal) throws UsageError, IOException {
+        return RemoteServer.assumed(endpoint(terminal, ANSWER_MAX));
+    }
+
+    private RemoteServer connect(Terminal terminal, boolean needsLogin, String place) throws UsageError, IOException {
+        Endpoint endpoint = endpoint(terminal, ANSWER_MAX);
+        String named = terminal.variable(CONTEXT);
+        endpoint.beforeFirstWrite(() -> terminal.note(
+                "writing to " + server(terminal) + place + (named.isEmpty() ? "" : ", context " + named)));
+        return RemoteServer.assumed(endpoint).as(credentials(terminal, needsLogin));
+    }
+
+    private Credentials credentials(Terminal terminal, boolean needsLogin) throws UsageError, IOException {
+        Credentials bearer = token(terminal);
+        if (bearer != null) {
+            return bearer;
+        }
+        String variable = passwordVariable(terminal);
+        RememberedLogin login = terminal.variable(variable).isEmpty()
+                ? ContextFile.read(terminal).login(addresses(terminal))
+                : null;
+        String name = user(terminal, login);
+        if (login != null && login.user().equals(name)) {
+            return login.credentials(terminal, command(terminal, "login"));
+        }
+        return new Passwords(
+                terminal, name, needsLogin ? Passwords.read(terminal, variable, name) : terminal.variable(variable));
     }
 
     /** Returns a command that goes to the same server and namespace from any shell. It has no secret. */
@@ -92,9 +167,9 @@ public final class ServerOptions {
 
     public String command(Terminal terminal, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of(
-                "--server", terminal.setting(server, SERVER, "127.0.0.1:8848").replaceFirst("[?#].*", "")));
-        if (!authorities(terminal).isEmpty()) {
+        String named = terminal.variable(CONTEXT);
+        all.addAll(named.isEmpty() ? List.of("--server", server(terminal)) : List.of("--context", named));
+        if (!(named.isEmpty() ? authorities(terminal) : caFile.toString()).isEmpty()) {
             all.addAll(List.of("--ca-file", authorities(terminal)));
         }
         if (!user.isEmpty()) {
@@ -105,31 +180,30 @@ public final class ServerOptions {
     }
 
     private static String quoted(String word) {
-        if (word.matches("[\\p{L}\\p{N}_./:=+-]+")) {
+        // A batch file takes a comma for a space.
+        if (word.matches(Terminal.WINDOWS ? "[\\w./:-]+" : "[\\w./:,-]+")) {
             return word;
         }
         return Terminal.WINDOWS ? '"' + word + '"' : "'" + word.replace("'", "'\\''") + "'";
     }
 
-    /** For calls that need a login in every access mode, so that no denial is recorded first. */
-    public RemoteServer logIn(Terminal terminal) throws UsageError, IOException {
-        return connect(terminal, true);
+    /** Returns the addresses as they were given. Print them only once {@link #addresses} has accepted them. */
+    public String server(Terminal terminal) {
+        return withoutQuery(given(terminal));
     }
 
-    private RemoteServer connect(Terminal terminal, boolean needsLogin) throws UsageError, IOException {
-        RemoteServer anonymous = RemoteServer.assumed(endpoint(terminal, ANSWER_MAX));
-        Credentials bearer = token(terminal);
-        if (bearer != null) {
-            return anonymous.as(bearer);
-        }
-        String name = user(terminal);
-        String variable = passwordVariable(terminal);
-        return anonymous.as(new Passwords(
-                terminal, name, needsLogin ? Passwords.read(terminal, variable, name) : terminal.variable(variable)));
+    private String given(Terminal terminal) {
+        return terminal.setting(server, SERVER, "127.0.0.1:8848");
     }
 
-    public String user(Terminal terminal) throws UsageError {
-        String name = terminal.setting(user, USER, "nacos");
+    /** The query of a pasted URL may hold a token. */
+    public static String withoutQuery(String addresses) {
+        return addresses.replaceFirst("[?#].*", "");
+    }
+
+    /** Returns the user that is named, or else that of a login, or else the administrator. */
+    public String user(Terminal terminal, @Nullable RememberedLogin login) throws UsageError {
+        String name = terminal.setting(user, USER, login == null ? "nacos" : login.user());
         if (name.contains(":")) {
             throw new UsageError("--user: contains a colon (expected: a name, and the password in " + PASSWORD + ")");
         }
@@ -156,16 +230,19 @@ public final class ServerOptions {
         return value.isEmpty() ? null : () -> "Bearer " + value;
     }
 
-    /** With a CA file every address uses TLS, so that a forgotten scheme sends no login in the clear. */
     public List<URI> addresses(Terminal terminal) throws UsageError {
-        String source = server.isEmpty() ? SERVER : "--server";
-        String list = terminal.setting(server, SERVER, "127.0.0.1:8848");
-        boolean tls = !authorities(terminal).isEmpty();
+        return addresses(
+                server.isEmpty() ? SERVER : "--server",
+                given(terminal),
+                !authorities(terminal).isEmpty());
+    }
+
+    /** With a CA file every address uses TLS, so that a forgotten scheme sends no login in the clear. */
+    public static List<URI> addresses(String source, String list, boolean tls) throws UsageError {
         List<URI> addresses = new ArrayList<>();
         // A login or a query may hold a secret with commas.
-        for (String each : list.contains("@")
-                ? new String[] {list}
-                : list.replaceFirst("[?#].*", "").split(",", -1)) {
+        for (String each :
+                list.contains("@") ? new String[] {list} : withoutQuery(list).split(",", -1)) {
             String address = tls && !each.contains("://") ? "https://" + each.strip() : each.strip();
             URI url = ServerUrl.parse(source, address, "--user", PASSWORD);
             if (tls && !usesTls(url)) {

@@ -159,6 +159,10 @@ public record Terminal(
         return System.nanoTime();
     }
 
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
     public String timeOfDay() {
         return DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).format(LocalTime.now(ZoneId.systemDefault()));
     }
