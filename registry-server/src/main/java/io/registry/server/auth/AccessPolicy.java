@@ -289,6 +289,22 @@ public final class AccessPolicy {
                         .toList();
     }
 
+    public CallerRights describe(Principal caller) {
+        Rights rights = rights(caller);
+        Principal.Token token = caller.token();
+        return new CallerRights(
+                caller.name(),
+                token == null ? null : token.name(),
+                caller.isReadOnly(),
+                rights.administrator(),
+                rights.roles().stream().sorted().toList(),
+                rights.permissions().stream()
+                        .flatMap(permission -> permission.spelled().stream())
+                        .distinct()
+                        .toList(),
+                config.operators() == AccessConfig.Login.REQUIRED);
+    }
+
     /** Returns what a list may show to a caller, in a form that other members can apply. */
     public List<Grant> readable(Principal caller) {
         boolean open = config.operators() != AccessConfig.Login.REQUIRED;

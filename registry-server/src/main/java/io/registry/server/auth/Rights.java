@@ -12,10 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The permissions of all roles of one user. */
-record Rights(boolean administrator, List<PermissionPattern> permissions, PermissionIndex index) {
+record Rights(boolean administrator, Set<String> roles, List<PermissionPattern> permissions, PermissionIndex index) {
 
-    private Rights(boolean administrator, List<PermissionPattern> permissions) {
-        this(administrator, permissions, PermissionIndex.of(permissions));
+    private Rights(boolean administrator, Set<String> roles, List<PermissionPattern> permissions) {
+        this(administrator, roles, permissions, PermissionIndex.of(permissions));
     }
 
     /** {@code account} is the caller's, with only those roles from groups that count now. */
@@ -27,10 +27,10 @@ record Rights(boolean administrator, List<PermissionPattern> permissions, Permis
                 parse(permission).ifPresent(patterns::add);
             }
         }
-        Rights all = new Rights(roles.contains(Account.ADMIN_ROLE), patterns);
+        Rights all = new Rights(roles.contains(Account.ADMIN_ROLE), roles, patterns);
         // A read-only token never administers: backups hold password hashes, and some of those calls write despite
         // their GET.
-        return principal.isReadOnly() ? new Rights(false, all.readable()) : all;
+        return principal.isReadOnly() ? new Rights(false, roles, all.readable()) : all;
     }
 
     private static Set<String> roles(@Nullable Account account, @Nullable Set<String> proven) {

@@ -1,9 +1,11 @@
 package io.registry.server.cli;
 
 import io.registry.api.error.RegistryException;
+import io.registry.server.cli.access.NamespaceCommand;
 import io.registry.server.cli.access.PermissionCommand;
 import io.registry.server.cli.access.RoleCommand;
 import io.registry.server.cli.access.UserCommand;
+import io.registry.server.cli.access.WhoamiCommand;
 import io.registry.server.cli.config.EditCommand;
 import io.registry.server.cli.config.EntryCommand;
 import io.registry.server.cli.config.FolderCommand;
@@ -11,6 +13,7 @@ import io.registry.server.cli.config.GrayCommand;
 import io.registry.server.cli.config.ListCommand;
 import io.registry.server.cli.config.PullCommand;
 import io.registry.server.cli.naming.DrainCommand;
+import io.registry.server.cli.naming.ExplainCommand;
 import io.registry.server.cli.naming.InstanceCommand;
 import io.registry.server.cli.naming.InstancesCommand;
 import io.registry.server.cli.naming.ServicesCommand;
@@ -77,7 +80,7 @@ public final class Commands {
                         "Look at services",
                         row("services", ServicesCommand.class),
                         row("instances", InstancesCommand.class),
-                        row("explain", InstanceCommand.Explain.class)),
+                        row("explain", ExplainCommand.class)),
                 task(
                         "Control traffic",
                         row("disable", InstanceCommand.Disable.class),
@@ -125,6 +128,13 @@ public final class Commands {
                                 row("pull", PullCommand.class),
                                 row("diff", FolderCommand.Diff.class),
                                 row("apply", FolderCommand.Apply.class)),
+                        group(
+                                "namespace",
+                                "Creates, lists and deletes namespaces.",
+                                row("create", NamespaceCommand.Create.class),
+                                row("list", NamespaceCommand.ListAll.class),
+                                row("delete", NamespaceCommand.Delete.class)),
+                        row("whoami", WhoamiCommand.class),
                         group(
                                 "user",
                                 "Creates, lists and deletes users, and changes passwords.",

@@ -11,6 +11,7 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,9 +74,15 @@ abstract class TokenCommand implements Subcommand {
     static final class ListAll extends TokenCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            RemoteServer server = options.logIn(terminal);
+            List<JsonNode> tokens = server.list(call("GET", PATH + "/list"), row -> row, row -> row.path("id"));
+            if (tokens.isEmpty() && !super.owner.isEmpty()) {
+                // Fails for an owner who does not exist.
+                server.call(call("GET", "v3/auth/account"));
+            }
             format.print(
                     terminal,
-                    options.logIn(terminal).list(call("GET", PATH + "/list"), row -> row, row -> row.path("id")),
+                    tokens,
                     new Table()
                             .column("OWNER", "/username")
                             .column("NAME", "/name")

@@ -9,6 +9,7 @@ import io.registry.server.auth.Resource;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.Traffic;
+import io.registry.server.core.query.Paging;
 import io.registry.server.core.service.Selection;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
@@ -23,6 +24,7 @@ import io.registry.server.http.Params;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
+import io.registry.server.http.SearchTerms;
 import io.registry.server.http.ServiceNames;
 import io.registry.server.http.Subject;
 import io.registry.server.http.Watch;
@@ -31,9 +33,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v3/admin/ns/explain}: why a consumer is or is not shown an instance. */
+/** {@code /v3/admin/ns/explain}: why a consumer is or is not shown an instance, or any of a service. */
 final class ExplainRoutes {
     private enum Reason {
         NO_PERMISSION(false, "%s is not shown, because the user lacks the permission to discover this service."),
@@ -72,19 +77,36 @@ final class ExplainRoutes {
             this.shown = shown;
             this.text = text;
         }
+
+        boolean takesCalls() {
+            return shown && this != STALE && this != UNHEALTHY && this != NO_WEIGHT;
+        }
     }
 
+    /**
+     * Without an address, {@code shown} says whether the consumer has an instance to call. If it has none, the last two
+     * are the services of that name in other namespaces or groups: those with instances, and those that it subscribes to.
+     */
     private record Explanation(
             boolean shown,
             String reason,
             String text,
             InstanceRows.@Nullable Row instance,
-            Consumers.@Nullable Row subscription) {}
+            Consumers.@Nullable Row subscription,
+            @Nullable List<ServiceName> registeredElsewhere,
+            @Nullable List<ServiceName> subscribedElsewhere) {}
 
-    private static final Param.Given<String> IP =
-            Param.text("ip", "The address of the instance.").required();
-    private static final Param.Given<Integer> PORT =
-            Param.integer("port", "The port of the instance.").required();
+    private record Finding(
+            Reason reason, String text, InstanceRows.@Nullable Row instance, Subscription subscription) {}
+
+    /** {@code row} is null without a consumer, or if that has no subscription. */
+    private record Subscription(Consumers.@Nullable Row row, Selection selection, List<String> unreachable) {}
+
+    private static final int ELSEWHERE_MAX = 8;
+
+    private static final Param<String> IP =
+            Param.text("ip", "The address of the instance. By default, the one that comes closest to serving.");
+    private static final Param<Integer> PORT = Param.integer("port", "The port of the instance; required with ip.");
     private static final Param<String> CONSUMER =
             Param.text("consumer", "The consumer's application, IP address or client id.");
     private static final Param.Given<String> CLUSTERS = Param.text(
@@ -117,7 +139,7 @@ final class ExplainRoutes {
 
     private Operation explainOperation(Routes routes) {
         return Operation.of(
-                        "Explains why a consumer is or is not shown an instance.",
+                        "Explains why a consumer is or is not shown an instance, or any of a service.",
                         routes.limitedAcrossMembers(this::explain))
                 .params(ServiceNames.SERVICE, IP, PORT, CONSUMER, CLUSTERS, ZONE, USER)
                 .returns(Explanation.class);
@@ -126,31 +148,122 @@ final class ExplainRoutes {
     private Response explain(HttpCall call) {
         Params params = call.params();
         ServiceKey service = params.get(ServiceNames.SERVICE);
-        Consumers.Address address = new Consumers.Address(params.get(IP), params.get(PORT));
-        String consumer = params.get(CONSUMER);
-        Consumers.Row subscription = null;
-        List<String> unreachable = List.of();
-        if (consumer != null) {
-            Consumers.Merged found = consumers.find(new Consumers.Query(
-                    null,
-                    ServiceName.of(service),
-                    consumer,
-                    address,
-                    null,
-                    false,
-                    false,
-                    ListQuery.FIRST,
-                    policy.readable(call.caller())));
-            // Of several subscriptions, explain one that is behind, or else one that has the instance.
-            subscription = found.found().consumers().pageItems().stream()
-                    .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)
-                            .thenComparing(row -> Boolean.FALSE.equals(row.holds())))
-                    .orElse(null);
-            unreachable = found.unreachable();
+        if (params.get(IP) == null && params.text(PORT.name()) == null) {
+            return explainService(call, service);
         }
-        Selection selection = subscription == null
-                ? Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer))
-                : subscription.selection();
+        Finding found =
+                find(call, service, new Consumers.Address(params.get(IP.required()), params.get(PORT.required())));
+        return respond(found, found.reason().shown, found.text(), null, null);
+    }
+
+    private static Response respond(
+            Finding found,
+            boolean shown,
+            String text,
+            @Nullable List<ServiceName> registered,
+            @Nullable List<ServiceName> subscribed) {
+        String name = found.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return RecordJson.success(
+                new Explanation(
+                        shown,
+                        name,
+                        text,
+                        found.instance(),
+                        found.subscription().row(),
+                        registered,
+                        subscribed),
+                found.subscription().unreachable());
+    }
+
+    private Response explainService(HttpCall call, ServiceKey service) {
+        Subscription subscription = subscription(call, service, null);
+        ServiceView view = services.viewOrAbsent(service);
+        Function<InstanceRows.Row, Reason> listed = row -> listed(row, view, subscription.selection());
+        List<InstanceRows.Row> rows = instances.of(service);
+        long callable = rows.stream().map(listed).filter(Reason::takesCalls).count();
+        String name = place(ServiceName.of(service));
+        Finding found = rows.stream()
+                .max(Comparator.comparing(
+                        listed, Comparator.comparing(Reason::takesCalls).thenComparing(each -> each)))
+                .map(row -> find(call, service, new Consumers.Address(row.ip(), row.port())))
+                .orElseGet(() -> new Finding(Reason.NOT_REGISTERED, "", null, subscription));
+        StringBuilder text = new StringBuilder(
+                rows.isEmpty()
+                        ? name + " has no instance."
+                        : name + " has " + callable + " of " + view.size() + " instances to call. " + found.text());
+        if (found.reason().takesCalls()) {
+            return respond(found, true, text.toString(), null, null);
+        }
+        Predicate<ServiceKey> readable = policy.readableServices(call.caller());
+        Predicate<ServiceKey> other =
+                key -> key.name().equals(service.name()) && !key.equals(service) && readable.test(key);
+        List<ServiceName> registered = first(services.services().stream()
+                .filter(other.and(key -> services.viewOrAbsent(key).size() > 0)));
+        registered.forEach(each ->
+                text.append(" There are instances of ").append(place(each)).append('.'));
+        List<ServiceName> subscribed = first(subscriptionsLike(call, service).filter(other));
+        subscribed.forEach(each ->
+                text.append(" The consumer subscribes to ").append(place(each)).append('.'));
+        return respond(found, false, text.toString(), registered, subscribed);
+    }
+
+    /** Returns services that the consumer subscribes to, among them those of this name. */
+    private Stream<ServiceKey> subscriptionsLike(HttpCall call, ServiceKey service) {
+        String consumer = call.params().get(CONSUMER);
+        if (consumer == null) {
+            return Stream.empty();
+        }
+        ListQuery named = new ListQuery(
+                new SearchTerms(List.of(service.name().toLowerCase(Locale.ROOT))), "", 1, Paging.SIZE_MAX);
+        Consumers.Query query = new Consumers.Query(
+                null, null, consumer, null, null, false, false, named, policy.readable(call.caller()));
+        return consumers.find(query).found().consumers().pageItems().stream()
+                .map(row -> row.service().key());
+    }
+
+    private static List<ServiceName> first(Stream<ServiceKey> keys) {
+        return keys.distinct()
+                .sorted()
+                .limit(ELSEWHERE_MAX)
+                .map(ServiceName::of)
+                .toList();
+    }
+
+    private static String place(ServiceName service) {
+        return service.groupName() + ServiceKey.SEPARATOR + service.serviceName() + " in the namespace "
+                + service.namespaceId();
+    }
+
+    private Subscription subscription(HttpCall call, ServiceKey service, Consumers.@Nullable Address address) {
+        Params params = call.params();
+        String consumer = params.get(CONSUMER);
+        Selection asked =
+                Selection.of(params.get(CLUSTERS), Viewer.of(params.get(ZONE), consumer == null ? "" : consumer));
+        if (consumer == null) {
+            return new Subscription(null, asked, List.of());
+        }
+        Consumers.Merged found = consumers.find(new Consumers.Query(
+                null,
+                ServiceName.of(service),
+                consumer,
+                address,
+                null,
+                false,
+                false,
+                ListQuery.FIRST,
+                policy.readable(call.caller())));
+        // Of several subscriptions, explain one that is behind, or else one that has the instance.
+        Consumers.Row chosen = found.found().consumers().pageItems().stream()
+                .min(Comparator.comparing((Consumers.Row row) -> row.behindSeconds() == null)
+                        .thenComparing(row -> Boolean.FALSE.equals(row.holds())))
+                .orElse(null);
+        return new Subscription(chosen, chosen == null ? asked : chosen.selection(), found.unreachable());
+    }
+
+    private Finding find(HttpCall call, ServiceKey service, Consumers.Address address) {
+        Params params = call.params();
+        Subscription subscription = subscription(call, service, address);
+        Selection selection = subscription.selection();
         ServiceView view = services.viewOrAbsent(service);
         // The address may be registered in several clusters; the one that comes closest to serving decides.
         InstanceRows.Row instance = instances.of(service).stream()
@@ -164,10 +277,11 @@ final class ExplainRoutes {
                 && (policy.accounts().user(user) == null
                         || !policy.allows(Principal.user(user), Rule.DISCOVER, Resource.of(service)))) {
             reason = Reason.NO_PERMISSION;
-        } else if (consumer != null) {
-            reason = subscription == null && !unreachable.isEmpty() ? Reason.UNKNOWN : delivered(reason, subscription);
+        } else if (params.get(CONSUMER) != null) {
+            reason = subscription.row() == null && !subscription.unreachable().isEmpty()
+                    ? Reason.UNKNOWN
+                    : delivered(reason, subscription.row());
         }
-        String name = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
         String text = reason.text.formatted(Hosts.bracketed(address.ip()) + ":" + address.port());
         if (instance != null) {
             text += reason == Reason.DRAINED ? drainedArea(instance, view) : rule(reason, instance, view, selection);
@@ -175,7 +289,7 @@ final class ExplainRoutes {
         if (instance != null && instance.source() == InstanceRows.Source.MIRROR) {
             text += " It is a copy: the instance is registered on the other side of a mirror.";
         }
-        return RecordJson.success(new Explanation(reason.shown, name, text, instance, subscription), unreachable);
+        return new Finding(reason, text, instance, subscription);
     }
 
     /** Returns the sentence that names a drained network or zone with this instance, if there is one. */

@@ -79,6 +79,10 @@ public record ConfigClient(RemoteServer server, int pageSize) {
 
     private List<Listed> rows(String tenant, String search) throws RemoteException, InterruptedException {
         Call call = listing(tenant).with("search", search);
+        if (server.product() == RemoteServer.Product.REGISTRY && search.equals("accurate")) {
+            // An entry that the user may not read must not pass for a deleted one.
+            call = call.with("complete", true);
+        }
         return server.list(call, pageSize, this::row, row -> List.of(row.key(), row.tenant()));
     }
 

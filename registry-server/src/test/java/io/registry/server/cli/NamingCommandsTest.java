@@ -259,6 +259,58 @@ class NamingCommandsTest {
         shell.run("drain").is(2);
     }
 
+    @Test
+    void drainsAreListedAndNoOtherWordIsDrained() {
+        shell.ok("drain 127.66.0.1:80 --for 1h");
+        assertThat(shell.ok("drain [cliidle] --wait --json")).contains("\"wait\":{\"confirmed\":true}");
+        assertThat(shell.run("drain status").is(2).err()).contains("status is no command", "[status]");
+        shell.run("drain list --wait").is(2);
+
+        assertThat(shell.ok("drain list"))
+                .containsPattern("127.66.0.1:80 +\\d{4}-")
+                .containsPattern("cliidle +-")
+                .doesNotContain("status", "list");
+        assertThat(shell.ok("drain --json list")).contains("[\"127.66.0.1:80\"]");
+        assertThat(shell.ok("undrain 127.66.0.1 --json"))
+                .isEqualToIgnoringNewLines("{\"target\":\"127.66.0.1\",\"ended\":false,\"otherDrainsOfHost\":1}");
+        assertThat(shell.ok("undrain 127.66.0.1:80 --json")).contains("\"ended\":true");
+        shell.ok("undrain cliidle");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            instances orders             | There are instances of
+            traffic show G1@@ordres      | there is no such service
+            services -n cli-nowhere      | there is no namespace cli-nowhere
+            traffic list -n cli-nowhere  | there is no namespace cli-nowhere
+            """)
+    void aNameThatDoesNotExistIsNoEmptyTable(String command, String reason) {
+        client.register("orders", "127.66.1.1", 80);
+
+        Shell.Ended ended = shell.run(command).is(1);
+
+        assertThat(ended.out()).isEmpty();
+        assertThat(ended.err()).contains(reason);
+    }
+
+    @Test
+    void aDisablingEndsAfterItsTimeAndNeverEndsAWeight(TestServer server) {
+        client.register("orders", "127.66.2.1", 80);
+        shell.ok("disable G1@@orders 127.66.2.1:80 --for 1h");
+        shell.ok("disable G1@@orders 127.66.2.1:80 --for 1s");
+        shell.run("enable G1@@orders 127.66.2.1:81").is(1);
+        Await.until("its end", Duration.ofSeconds(30), () -> state("orders").equals("serving"));
+
+        server.http()
+                .put(
+                        "/v3/admin/ns/override?serviceName=G1@@orders&ip=127.66.2.1&port=80&scope=address&weight=7&namespaceId="
+                                + shell.namespace())
+                .ok();
+        assertThat(shell.run("disable G1@@orders 127.66.2.1:80 --for 1h").is(2).err())
+                .contains("weight");
+        assertThat(state("orders")).isEqualTo("serving");
+    }
+
     private String state(String service) {
         return shell.ok("instances G1@@" + service).lines().toList().get(1).split(" +", -1)[2];
     }

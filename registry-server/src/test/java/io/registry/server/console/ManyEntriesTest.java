@@ -294,6 +294,8 @@ class ManyEntriesTest {
                         .expect(403)
                         .body())
                 .contains("authorization failed! (missing permission: discover on shared:STOCK:config/*)");
+        team.exchange("GET", CONFIG + "/list" + in + "&complete=true").expect(403);
+        lists.accept(CONFIG + "/list" + in + "&complete=true&groupName=ORDERS", List.of("a", "b"));
         String theirs = entries.field("shared", "BILLING/theirs", "id");
         assertThat(List.of(
                         team.exchange("DELETE", CONFIG + "/batch?ids=" + theirs),

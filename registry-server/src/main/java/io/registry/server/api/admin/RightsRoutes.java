@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
+import io.registry.server.auth.CallerRights;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.account.Account;
@@ -77,11 +78,19 @@ final class RightsRoutes {
                 .get("/list", accountsOperation(), Watch.LOCAL)
                 .with(Access.CHANGE_ACCOUNTS)
                 .post("", externalUserOperation());
+        routes.under("/v3/auth/caller", Access.OWN_ACCOUNT).get("", callerOperation());
         routes.under("/v3/auth/role/definition", Access.CHANGE_ACCOUNTS)
                 .post("", defineOperation())
                 .delete("", deleteOperation())
                 .with(Access.ADMINISTER)
                 .get("/list", rolesOperation(), Watch.LOCAL);
+    }
+
+    private Operation callerOperation() {
+        return Operation.of(
+                        "Returns who you are, and what your login or token allows.",
+                        call -> RecordJson.success(policy.describe(call.caller())))
+                .returns(CallerRights.class);
     }
 
     private Operation rightsOperation() {

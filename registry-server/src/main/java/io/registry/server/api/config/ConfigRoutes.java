@@ -106,7 +106,9 @@ final class ConfigRoutes {
 
     /** Nacos spells some of these differently in its admin and console APIs. */
     private void addV3Lists(Routes routes) {
-        routes.under(List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"), LIST)
+        routes.under(
+                        List.of(ADMIN + "/list", CONSOLE + "/list", CONSOLE + "/searchDetail"),
+                        LIST.except(call -> call.params().get(ConfigSearch.COMPLETE), Rule.INSPECT))
                 .get("", lists.listOperation(routes), Watch.LOCAL);
         routes.under(List.of(ADMIN + "/export", CONSOLE + "/export2"), BROWSE)
                 .get("", archives.exportOperation(routes));

@@ -48,6 +48,10 @@ final class ConfigSearch {
     static final Param.Given<Boolean> OLD_FORMAT =
             ConfigParams.flag("export", "If true, the archive has the older format of Nacos.");
 
+    static final Param.Given<Boolean> COMPLETE = Param.bool(
+                    "complete", "If true, the call is denied unless you may read all of the namespace, group or name.")
+            .orElse(false);
+
     private static final Param.Given<String> SORT = SortOrder.param(COLUMNS);
     /** About the length of a row without its text. */
     private static final long ROW_CHARS = 400;

@@ -26,7 +26,7 @@ final class ListOperations {
         return Operation.of(
                         "Lists the entries that you may read, without their texts.",
                         search.consistentIfAsked(routes.limited(call -> ResultBody.success(search.list(call, false)))))
-                .params(ConfigSearch.LIST, ConfigParams.CONSISTENT)
+                .params(ConfigSearch.LIST, ConfigParams.CONSISTENT, ConfigSearch.COMPLETE)
                 .returns(Page.class, EntryRow.class);
     }
 

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
-/** What the commands for users, roles and permissions share. */
+/** What the commands for namespaces, users, roles and permissions share. */
 abstract class AccessCommand implements Subcommand {
 
     @Mixin
@@ -27,6 +29,24 @@ abstract class AccessCommand implements Subcommand {
         RemoteServer server = options.logIn(terminal);
         server.call(Call.get("v3/auth/user/list").with("pageNo", 1).with("pageSize", 1));
         return server;
+    }
+
+    /** Sends a write, and returns false if the server refuses it with words that say that it was made before. */
+    static boolean isNew(RemoteServer server, Call write, String repeated)
+            throws RemoteException, InterruptedException {
+        try {
+            server.call(write);
+            return true;
+        } catch (RemoteException e) {
+            if (e.isDenial() || !e.reason().contains(repeated)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    static ObjectNode result() {
+        return JsonNodeFactory.instance.objectNode();
     }
 
     /** Returns the whole list below a path. */

@@ -3,6 +3,7 @@ package io.registry.server.cli.access;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccountChecks;
 import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Format;
 import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
@@ -14,6 +15,8 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Manages the permissions of roles. */
 public abstract class PermissionCommand extends AccessCommand {
@@ -46,6 +49,23 @@ public abstract class PermissionCommand extends AccessCommand {
                     .with("action", action)
                     .with("resource", resource);
         }
+
+        /** Prints a line for each resource when it is done, or one document at the end. */
+        void change(Terminal terminal, Format format, RemoteServer server, String method, String line)
+                throws IOException, InterruptedException {
+            ObjectNode result = result().put("role", role).put("action", action);
+            ArrayNode done = result.putArray("resources");
+            for (String resource : new LinkedHashSet<>(resources)) {
+                server.call(call(method, resource));
+                done.add(resource);
+                if (!format.isJson()) {
+                    terminal.print(line.formatted(action, resource, role));
+                }
+            }
+            if (format.isJson()) {
+                terminal.printJson(result);
+            }
+        }
     }
 
     @Command(description = "Lists the permissions of all roles.")
@@ -63,7 +83,9 @@ public abstract class PermissionCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Allows a role an action on resources.")
+    @Command(
+            description = {"Allows a role an action on resources.", "Succeeds if the role has the permission."},
+            footer = "registry permission grant orders-team rw \"prod:ORDERS:config/*\" \"prod:*:naming/orders\"")
     public static final class Grant extends PermissionCommand {
 
         @Mixin
@@ -78,17 +100,14 @@ public abstract class PermissionCommand extends AccessCommand {
                 throw new UsageError(e.getMessage());
             }
             RemoteServer server = serverToChange(terminal);
-            for (String resource : given.resources) {
-                format.print(
-                        terminal,
-                        server.call(given.call("POST", resource)),
-                        "granted " + given.action + " on " + resource + " to " + given.role);
-            }
+            given.change(terminal, format, server, "POST", "granted %s on %s to %s");
             return 0;
         }
     }
 
-    @Command(description = "Takes permissions from a role.")
+    @Command(
+            description = "Takes permissions from a role.",
+            footer = "registry permission revoke orders-team rw \"prod:ORDERS:config/*\"")
     public static final class Revoke extends PermissionCommand {
 
         @Mixin
@@ -105,12 +124,7 @@ public abstract class PermissionCommand extends AccessCommand {
                             + " (expected: both as one line of permission list shows them); nothing was revoked");
                 }
             }
-            for (String resource : new LinkedHashSet<>(given.resources)) {
-                format.print(
-                        terminal,
-                        server.call(given.call("DELETE", resource)),
-                        "revoked " + given.action + " on " + resource + " from " + given.role);
-            }
+            given.change(terminal, format, server, "DELETE", "revoked %s on %s from %s");
             return 0;
         }
     }

@@ -40,7 +40,10 @@ public abstract class RoleCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Gives a role to a user, and creates the role if it is new.")
+    @Command(
+            description = {"Gives a role to a user, and creates the role if it is new.", "Succeeds if the user has it."
+            },
+            footer = "registry role assign orders-team orders")
     public static final class Assign extends RoleCommand {
 
         @Mixin
@@ -48,10 +51,13 @@ public abstract class RoleCommand extends AccessCommand {
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            boolean assigned = isNew(serverToChange(terminal), given.call("POST"), "' already bound to the role '");
             format.print(
                     terminal,
-                    serverToChange(terminal).call(given.call("POST")),
-                    "assigned role " + given.role + " to " + given.user);
+                    result().put("role", given.role).put("username", given.user).put("assigned", assigned),
+                    assigned
+                            ? "assigned role " + given.role + " to " + given.user
+                            : given.user + " has the role " + given.role + " already");
             return 0;
         }
     }

@@ -7,8 +7,10 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Credentials;
+import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +53,9 @@ public abstract class UserCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Creates a user, who has no role yet.")
+    @Command(
+            description = {"Creates a user, who has no role yet.", "Succeeds if the user exists with this password."},
+            footer = "registry user create orders --password-file orders.password")
     public static final class Create extends UserCommand {
 
         @Mixin
@@ -60,8 +64,29 @@ public abstract class UserCommand extends AccessCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Call call = user.addTo(Call.of("POST", PATH), "password", terminal);
-            format.print(terminal, serverToChange(terminal).call(call), "created user " + user.name);
+            RemoteServer server = serverToChange(terminal);
+            boolean created = isNew(server, call, "' already exist!");
+            if (!created) {
+                requirePassword(server, Objects.requireNonNull(call.params().get("password")));
+            }
+            format.print(
+                    terminal,
+                    result().put("username", user.name).put("created", created),
+                    created
+                            ? "created user " + user.name
+                            : "user " + user.name + " exists already, with this password");
             return 0;
+        }
+
+        private void requirePassword(RemoteServer server, String password) throws IOException, InterruptedException {
+            try {
+                server.loggedIn(user.name, password);
+            } catch (RemoteException e) {
+                throw e.isDenial()
+                        ? new CommandFailure("user " + user.name
+                                + " exists already, with another password (expected: that one; user password changes it)")
+                        : e;
+            }
         }
     }
 

@@ -1,7 +1,5 @@
 package io.registry.server.cli.naming;
 
-import io.registry.api.model.ServiceKey;
-import io.registry.server.cli.shell.Durations;
 import io.registry.server.cli.shell.Format;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
@@ -12,22 +10,24 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
-/** Begins and ends drains. Each reads first, so that its write goes to an address that answers. */
+/** Begins, lists and ends drains. Each reads first, so that its write goes to an address that answers. */
 public abstract class DrainCommand implements Subcommand {
 
     private static final String PATH = ServiceCommand.PATH + "drain";
     private static final Pattern NETWORK = Pattern.compile("[\\p{XDigit}.:]+/\\d+");
+    private static final Pattern WORD = Pattern.compile("\\p{Alpha}+");
 
     /** A compressed IPv6 address whose last group may be meant as a port. */
     private static final Pattern AMBIGUOUS =
@@ -70,7 +70,12 @@ public abstract class DrainCommand implements Subcommand {
     }
 
     /** Call it if the address matches no instance. A wait would confirm at once, while the one that was meant serves. */
-    final void refuseHiddenPort(RemoteServer server) throws UsageError, IOException, InterruptedException {
+    final void refuseOtherMeaning(RemoteServer server) throws UsageError, IOException, InterruptedException {
+        if (WORD.matcher(address.strip()).matches()) {
+            throw new UsageError(
+                    "ADDRESS: " + address + " is no command, and no instance has that host (expected: list, or ["
+                            + address.strip() + "] for a host without instances)");
+        }
         Matcher parts = AMBIGUOUS.matcher(address.strip());
         if (parts.matches()) {
             Address meant = new Address(parts.group(1), Integer.parseInt(parts.group(2)));
@@ -89,92 +94,107 @@ public abstract class DrainCommand implements Subcommand {
     @Command(
             description = {
                 "Takes a host, a network or a zone out of traffic, in all services and namespaces.",
+                "With the word list in place of an address, it lists the drains.",
                 "Exits with 1 if the wait times out or is for an empty network or zone, or if a dry run finds a service that would be emptied."
-            })
+            },
+            footer = {"registry drain 10.0.0.7 --wait --for 30m", "registry drain list"})
     public static final class Drain extends DrainCommand {
 
-        @Option(names = "--dry-run", description = "Only shows what it would affect.")
-        private boolean dryRun;
-
-        @Option(names = "--for", paramLabel = "TIME", description = "Ends the drain after a time such as 30m.")
-        private String life = "";
-
-        @Option(names = "--wait", description = "Returns when no subscriber has its instances.")
-        private boolean waits;
-
-        @Option(names = "--timeout", paramLabel = "TIME", description = "Of the wait. Default: 60s.")
-        private String timeout = "";
+        @Mixin
+        private Withdrawal withdrawal = new Withdrawal();
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            if (!timeout.isEmpty() && !waits) {
-                throw new UsageError("--timeout: has no effect (expected: only with --wait)");
-            }
-            Duration waitMax = Durations.parse("--timeout", timeout.isEmpty() ? "60s" : timeout);
+            Wait wait = withdrawal.waiting();
             Target target = target();
-            Call call = Call.of("PUT", PATH).with(target.params());
-            call = life.isEmpty()
-                    ? call
-                    : call.with(
-                            "expiresAfterSeconds",
-                            Durations.parse("--for", life).toSeconds());
-            RemoteServer server = options.connect(terminal);
+            if (super.address.equals("list")) {
+                return list(terminal);
+            }
+            Call call = Call.of("PUT", PATH).with(target.params()).with(withdrawal.expiry());
+            RemoteServer server = options.connectToChange(terminal);
             JsonNode preview = preview(server, target.params());
             String affected = target.name() + " (instances: " + Json.required(preview, "instances") + ", services: "
                     + Json.text(preview, "services") + ")";
-            for (JsonNode service : preview.path("emptied")) {
-                terminal.note(Json.text(service, "groupName") + ServiceKey.SEPARATOR + Json.text(service, "serviceName")
-                        + " in " + Json.text(service, "namespaceId") + " has no other serving instance");
-            }
+            preview.path("emptied").forEach(service -> Withdrawal.warnOfEmptied(terminal, service));
             boolean matches = preview.path("instances").asInt(0) > 0;
             if (!matches) {
-                refuseHiddenPort(server);
+                refuseOtherMeaning(server);
                 terminal.note("no registered instance matches " + target.name()
                         + "; registry instances SERVICE lists addresses");
             }
-            if (dryRun) {
+            if (withdrawal.dryRun) {
                 format.print(terminal, preview, "would drain " + affected);
                 return preview.path("emptied").isEmpty() ? 0 : 1;
             }
             JsonNode drain = server.call(call);
+            long end = drain.path("expiresAtMillis").asLong(0);
+            String line = "drained " + affected + (end == 0 ? "" : " until " + Table.time(end));
+            return Wait.report(
+                    terminal,
+                    format,
+                    drain,
+                    line,
+                    wait == null
+                            ? null
+                            : () -> {
+                                // A host may be idle, but a whole network or zone without an instance is probably
+                                // misspelled.
+                                if (!matches && target.host() == null) {
+                                    terminal.note("there is nothing to wait for, and it stays drained");
+                                    return new Wait.Outcome("no registered instance matches", preview).json();
+                                }
+                                Call holders = Call.get(ServiceCommand.PATH + "consumers")
+                                        .with(target.params());
+                                return Withdrawal.await(terminal, server, wait, holders, "drained");
+                            });
+        }
+
+        private int list(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            if (withdrawal.hasOptions()) {
+                throw new UsageError(
+                        "--dry-run, --for, --wait: have no effect (expected: only with an address or zone)");
+            }
             format.print(
                     terminal,
-                    drain,
-                    "drained " + affected
-                            + (life.isEmpty()
-                                    ? ""
-                                    : " until "
-                                            + Table.time(drain.path("expiresAtMillis")
-                                                    .asLong(0))));
-            if (!waits) {
-                return 0;
-            }
-            // A host may be idle, but a whole network or zone without an instance is probably misspelled.
-            if (!matches && target.host() == null) {
-                terminal.note("there is nothing to wait for, and it stays drained");
-                return 1;
-            }
-            return DrainWait.await(terminal, server, target.params(), waitMax) ? 0 : 1;
+                    options.connect(terminal).list(Call.get(PATH + "/list"), row -> row, row -> row.path("id")),
+                    new Table().column("DRAINED", Drain::name).timeColumn("UNTIL", "/expiresAtMillis"));
+            return 0;
+        }
+
+        private static String name(JsonNode drain) {
+            return drain.has("zone")
+                    ? "zone " + Json.text(drain, "zone")
+                    : Json.text(drain, "network")
+                            + drain.path("addresses")
+                                    .valueStream()
+                                    .map(JsonNode::asString)
+                                    .collect(Collectors.joining(","));
         }
     }
 
-    @Command(description = "Ends a drain.")
+    @Command(description = "Ends a drain.", footer = "registry undrain 10.0.0.7")
     public static final class Undrain extends DrainCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             Target target = target();
             String host = target.host();
-            RemoteServer server = options.connect(terminal);
+            RemoteServer server = options.connectToChange(terminal);
             Call list = host == null
                     ? Call.get(PATH + "/list")
                     : Call.get(PATH + "/list").with("ip", host);
             int drains = count(server, list);
-            JsonNode ended = server.call(Call.of("DELETE", PATH).with(target.params()));
+            boolean ended =
+                    server.call(Call.of("DELETE", PATH).with(target.params())).asBoolean(false);
+            int others = host != null && drains > (ended ? 1 : 0) ? count(server, list) : 0;
             format.print(
                     terminal,
-                    ended,
-                    (ended.asBoolean(false) ? "ended the drain of " : "there is no drain of ") + target.name());
-            if (host != null && drains > (ended.asBoolean(false) ? 1 : 0) && count(server, list) > 0) {
+                    JsonNodeFactory.instance
+                            .objectNode()
+                            .put("target", target.name())
+                            .put("ended", ended)
+                            .put("otherDrainsOfHost", others),
+                    (ended ? "ended the drain of " : "there is no drain of ") + target.name());
+            if (others > 0) {
                 terminal.note("another drain of " + host + " stays in force");
             }
             return 0;

@@ -13,10 +13,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 
 /** The commands about one instance. Each ends by saying whether consumers are shown it. */
@@ -42,9 +45,9 @@ public abstract class InstanceCommand extends ServiceCommand {
     }
 
     /** A call replaces the whole override, so it repeats what else that sets. */
-    final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, boolean disables)
+    final void rewrite(Terminal terminal, RemoteServer server, JsonNode override, Map<String, String> settings)
             throws UsageError, IOException, InterruptedException {
-        Map<String, String> params = new HashMap<>(disables ? Map.of("enabled", "false") : Map.of());
+        Map<String, String> params = new HashMap<>(settings);
         if (override.path("weight").isNumber()) {
             params.put("weight", Json.text(override, "weight"));
         }
@@ -54,7 +57,7 @@ public abstract class InstanceCommand extends ServiceCommand {
         Call call = about(terminal, params.isEmpty() ? "DELETE" : "PUT", "override")
                 .with((override.isObject() ? Address.of(override) : Address.parse(address, true)).params());
         long expiry = override.path("expiresAtMillis").asLong(0);
-        if (expiry > 0 && !params.isEmpty()) {
+        if (expiry > 0 && !params.isEmpty() && !params.containsKey("expiresAfterSeconds")) {
             params.put("expiresAtMillis", Long.toString(expiry));
             terminal.note("its override keeps its expiry, " + Table.time(expiry));
         }
@@ -69,14 +72,15 @@ public abstract class InstanceCommand extends ServiceCommand {
         return Json.text(override, "scope").equals("incarnation");
     }
 
-    final int report(Terminal terminal, RemoteServer server) throws UsageError, InterruptedException {
+    /** Reads the result of a write. */
+    final JsonNode explained(Terminal terminal, RemoteServer server) throws UsageError, InterruptedException {
         try {
-            JsonNode answer = server.call(aboutInstance(terminal, "GET", "explain"));
-            format.print(terminal, answer, Json.text(answer, "text"));
+            return server.call(aboutInstance(terminal, "GET", "explain"));
         } catch (RemoteException e) {
-            terminal.note("done, but the result could not be read: " + e.getMessage());
+            return JsonNodeFactory.instance
+                    .objectNode()
+                    .put("text", "done, but the result could not be read: " + e.getMessage());
         }
-        return 0;
     }
 
     /** Calls can still reach the process through another service, as those of Dubbo 3 do through its application's. */
@@ -105,63 +109,114 @@ public abstract class InstanceCommand extends ServiceCommand {
     }
 
     @Command(
-            description = {"Explains why consumers see an instance, or why they do not.", "Exits with 1 if they do not."
-            })
-    public static final class Explain extends InstanceCommand {
-
-        @Option(names = "--consumer", paramLabel = "NAME", description = "An application, IP address or client id.")
-        private String consumer = "";
-
-        @Option(names = "--zone", paramLabel = "ZONE", description = "The consumer's zone, if not that of its address.")
-        private String zone = "";
-
-        @Override
-        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            JsonNode answer = options.connect(terminal)
-                    .call(aboutInstance(terminal, "GET", "explain")
-                            .with("consumer", consumer)
-                            .with("zone", zone));
-            format.print(terminal, answer, Json.required(answer, "text"));
-            return answer.path("shown").asBoolean(false) ? 0 : 1;
-        }
-    }
-
-    @Command(description = "Takes an instance out of traffic, even if it restarts.")
+            description = {
+                "Takes an instance out of traffic, even if it restarts.",
+                "Exits with 1 if the wait times out, or if a dry run finds no other serving instance."
+            },
+            footer = "registry disable -n prod stock 10.0.0.7:8080 --wait")
     public static final class Disable extends InstanceCommand {
+
+        @Mixin
+        private Withdrawal withdrawal = new Withdrawal();
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Wait wait = withdrawal.waiting();
+            Map<String, String> expiry = withdrawal.expiry();
             RemoteServer server = options.connectToChange(terminal, namespace);
             JsonNode known = server.call(aboutInstance(terminal, "GET", "explain"));
             if (!known.path("instance").isObject()) {
                 throw new CommandFailure(Json.required(known, "text"));
             }
-            JsonNode ofAddress = MissingNode.getInstance();
-            for (JsonNode override : overrides(terminal, server)) {
-                if (!isOfIncarnation(override)) {
-                    ofAddress = override;
-                } else if (Json.text(override, "enabled").equals("true")) {
+            List<JsonNode> overrides = overrides(terminal, server);
+            JsonNode ofAddress = overrides.stream()
+                    .filter(override -> !isOfIncarnation(override))
+                    .findFirst()
+                    .orElse(MissingNode.getInstance());
+            if (!expiry.isEmpty()
+                    && (ofAddress.has("weight") || !ofAddress.path("metadata").isEmpty())) {
+                throw new CommandFailure("--for: would also end the weight or metadata of this address's override"
+                        + " (expected: no --for, and enable later)");
+            }
+            Address target = Address.of(known.path("instance"));
+            long others = instances(terminal, server).stream()
+                    .filter(row -> Json.text(row, "state").equals("serving")
+                            && row.at("/shown/weight").asDouble(0) > 0)
+                    .filter(row -> !Address.of(row).isSameAs(target))
+                    .count();
+            if (others == 0) {
+                Withdrawal.warnOfEmptied(terminal, known.at("/instance/service"));
+            }
+            if (withdrawal.dryRun) {
+                format.print(
+                        terminal,
+                        known.asObject().put("otherServingInstances", others),
+                        "would disable " + target + " (other serving instances: " + others + ")");
+                return others == 0 ? 1 : 0;
+            }
+            for (JsonNode override : overrides) {
+                if (isOfIncarnation(override) && Json.text(override, "enabled").equals("true")) {
                     // The narrower scope would win.
-                    rewrite(terminal, server, override, false);
+                    rewrite(terminal, server, override, Map.of());
                 }
             }
-            rewrite(terminal, server, ofAddress, true);
-            int status = report(terminal, server);
+            Map<String, String> disabling = new HashMap<>(expiry);
+            disabling.put("enabled", "false");
+            rewrite(terminal, server, ofAddress, disabling);
+            JsonNode result = explained(terminal, server);
             warnOfOtherServices(terminal, server);
-            return status;
+            Call holders = aboutInstance(terminal, "GET", "consumers");
+            return Wait.report(
+                    terminal,
+                    format,
+                    result,
+                    Json.text(result, "text"),
+                    wait == null ? null : () -> Withdrawal.await(terminal, server, wait, holders, "disabled"));
         }
     }
 
-    @Command(description = "Puts a disabled instance back into traffic.")
+    @Command(
+            description = {
+                "Puts a disabled instance back into traffic.",
+                "Exits with 1 if the wait times out, or if the address is neither disabled nor registered."
+            },
+            footer = "registry enable -n prod stock 10.0.0.7:8080 --wait --timeout 5m")
     public static final class Enable extends InstanceCommand {
+
+        @Option(names = "--wait", description = "Returns when a process has registered the address, and serves.")
+        private boolean waits;
+
+        @Option(names = "--timeout", paramLabel = "TIME", description = "Of the wait. Default: 60s.")
+        private String timeout = "";
+
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            Wait wait = Wait.of(waits, timeout);
             RemoteServer server = options.connectToChange(terminal, namespace);
-            for (JsonNode override : overrides(terminal, server)) {
-                if (Json.text(override, "enabled").equals("false")) {
-                    rewrite(terminal, server, override, false);
-                }
+            List<JsonNode> disabling = overrides(terminal, server).stream()
+                    .filter(override -> Json.text(override, "enabled").equals("false"))
+                    .toList();
+            for (JsonNode override : disabling) {
+                rewrite(terminal, server, override, Map.of());
             }
-            return report(terminal, server);
+            if (wait == null) {
+                JsonNode result = explained(terminal, server);
+                format.print(terminal, result, Json.text(result, "text"));
+                return disabling.isEmpty() && Json.text(result, "reason").equals("not-registered") ? 1 : 0;
+            }
+            Wait.Outcome outcome = wait.poll(
+                    terminal,
+                    server,
+                    aboutInstance(terminal, "GET", "explain"),
+                    answer -> Set.of("serving", "warming").contains(Json.text(answer, "reason"))
+                            ? ""
+                            : Json.required(answer, "text"));
+            return Wait.report(
+                    terminal,
+                    format,
+                    outcome.answer().isObject() ? outcome.answer() : JsonNodeFactory.instance.objectNode(),
+                    outcome.confirmed() ? Json.text(outcome.answer(), "text") : "timed out: " + outcome.obstacle(),
+                    outcome::json);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.cli.shell.Workers;
-import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
@@ -16,7 +15,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-@Command(description = "Lists the instances of a service.")
+@Command(
+        description = {"Lists the instances of a service.", "Exits with 1 if there is no such service."},
+        footer = "registry instances -n prod stock --watch")
 public final class InstancesCommand extends ServiceCommand {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -27,14 +28,16 @@ public final class InstancesCommand extends ServiceCommand {
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
         RemoteServer server = options.connect(terminal);
-        Call call = about(terminal, "GET", "catalog/service").with("sort", "address");
-        List<JsonNode> shown = read(server, call);
+        List<JsonNode> shown = instances(terminal, server);
+        if (shown.isEmpty() && isAbsent(terminal, server) && !watch) {
+            return 1;
+        }
         show(terminal, shown);
         boolean failing = false;
         while (watch && !terminal.out().checkError()) {
             Workers.pause(INTERVAL);
             try {
-                List<JsonNode> now = read(server, call);
+                List<JsonNode> now = instances(terminal, server);
                 if (failing || !now.equals(shown)) {
                     show(terminal, now);
                 }
@@ -51,11 +54,6 @@ public final class InstancesCommand extends ServiceCommand {
             }
         }
         return 0;
-    }
-
-    private static List<JsonNode> read(RemoteServer server, Call call) throws RemoteException, InterruptedException {
-        return server.list(
-                call, row -> row, row -> List.of(Address.of(row), row.path("clusterName"), row.path("clientId")));
     }
 
     private void show(Terminal terminal, List<JsonNode> rows) {

@@ -8,9 +8,14 @@ import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** The commands about one service. */
 abstract class ServiceCommand implements Subcommand {
@@ -43,5 +48,37 @@ abstract class ServiceCommand implements Subcommand {
                 .with("namespaceId", namespace.get(terminal))
                 .with("serviceName", service);
         return group.isEmpty() ? call : call.with("groupName", group);
+    }
+
+    final List<JsonNode> instances(Terminal terminal, RemoteServer server)
+            throws UsageError, IOException, InterruptedException {
+        return server.list(
+                about(terminal, "GET", "catalog/service").with("sort", "address"),
+                row -> row,
+                row -> List.of(Address.of(row), row.path("clusterName"), row.path("clientId")));
+    }
+
+    /** Says so if the service does not exist, and names any of its name in other namespaces or groups. */
+    final boolean isAbsent(Terminal terminal, RemoteServer server)
+            throws UsageError, IOException, InterruptedException {
+        Call detail = about(terminal, "GET", "catalog/service").with("pageSize", 1);
+        if (server.call(detail).path("revision").asLong(0) != 0) {
+            return false;
+        }
+        terminal.note("there is no such service: " + Json.text(server.call(about(terminal, "GET", "explain")), "text"));
+        return true;
+    }
+
+    /** Says so if a namespace does not exist for the caller. */
+    static boolean isAbsent(Terminal terminal, RemoteServer server, String namespace)
+            throws IOException, InterruptedException {
+        boolean absent = server.call(Call.get("v3/admin/core/namespace/visible"))
+                .valueStream()
+                .noneMatch(row -> Json.text(row, "namespaceId").equals(namespace));
+        if (absent) {
+            terminal.note("there is no namespace " + namespace
+                    + " in which you have a permission; namespace list shows the ids");
+        }
+        return absent;
     }
 }

@@ -8,12 +8,17 @@ import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
+import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
-@Command(description = "Lists the services of a namespace.")
+@Command(
+        description = {"Lists the services of a namespace.", "Exits with 1 if there is no such namespace."},
+        footer = "registry services -n prod")
 public final class ServicesCommand implements Subcommand {
 
     @Parameters(
@@ -36,9 +41,14 @@ public final class ServicesCommand implements Subcommand {
         Call call = Call.get(ServiceCommand.PATH + "catalog")
                 .with("namespaceId", namespace.get(terminal))
                 .with("search", search);
+        RemoteServer remote = server.connect(terminal);
+        List<JsonNode> rows = remote.list(call, row -> row, row -> row.path("service"));
+        if (rows.isEmpty() && ServiceCommand.isAbsent(terminal, remote, namespace.get(terminal))) {
+            return 1;
+        }
         format.print(
                 terminal,
-                server.connect(terminal).list(call, row -> row, row -> row.path("service")),
+                rows,
                 new Table()
                         .column("GROUP", "/service/groupName")
                         .column("SERVICE", "/service/serviceName")

@@ -11,7 +11,9 @@ import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,12 +88,21 @@ public final class TrafficCommands {
         return removed.asBoolean(false) ? 0 : 1;
     }
 
-    @Command(description = "Shows a service's rule, its zones, and the instances that warm up.")
+    @Command(
+            description = {
+                "Shows a service's rule, its zones, and the instances that warm up.",
+                "Exits with 1 if there is no such service."
+            },
+            footer = "registry traffic show -n prod stock")
     public static final class Show extends ServiceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            JsonNode status = options.connect(terminal).call(about(terminal, "GET", TrafficCommands.PATH + "/status"));
+            RemoteServer server = options.connect(terminal);
+            JsonNode status = server.call(about(terminal, "GET", TrafficCommands.PATH + "/status"));
             JsonNode rule = status.path("rule");
+            if (!rule.has("serviceName") && isAbsent(terminal, server)) {
+                return 1;
+            }
             format.print(terminal, status, rule.isObject() ? scope(rule) + ": " + effect(rule) : "no rule");
             if (format.isJson()) {
                 return 0;
@@ -185,14 +196,21 @@ public final class TrafficCommands {
         }
     }
 
-    @Command(description = "Lists the rules of a namespace.")
+    @Command(
+            description = {"Lists the rules of a namespace.", "Exits with 1 if there is no such namespace."},
+            footer = "registry traffic list -n prod")
     public static final class ListAll extends OfNamespace {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
+            RemoteServer server = options.connect(terminal);
+            List<JsonNode> rules =
+                    server.list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope);
+            if (rules.isEmpty() && ServiceCommand.isAbsent(terminal, server, namespace.get(terminal))) {
+                return 1;
+            }
             format.print(
                     terminal,
-                    options.connect(terminal)
-                            .list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope),
+                    rules,
                     new Table().column("SERVICE", TrafficCommands::scope).column("RULE", TrafficCommands::effect));
             return 0;
         }

@@ -55,7 +55,7 @@ public abstract class ZoneCommand implements Subcommand {
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            JsonNode zone = options.connect(terminal)
+            JsonNode zone = options.connectToChange(terminal)
                     .call(Call.of("PUT", PATH).with("name", name).with("networks", String.join(",", networks)));
             format.print(terminal, zone, "zone " + name + " has " + ZoneCommand.networks(zone));
             return 0;
@@ -70,8 +70,8 @@ public abstract class ZoneCommand implements Subcommand {
 
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            JsonNode deleted =
-                    options.connect(terminal).call(Call.of("DELETE", PATH).with("name", name));
+            JsonNode deleted = options.connectToChange(terminal)
+                    .call(Call.of("DELETE", PATH).with("name", name));
             format.print(terminal, deleted, (deleted.asBoolean(false) ? "deleted zone " : "there is no zone ") + name);
             return deleted.asBoolean(false) ? 0 : 1;
         }

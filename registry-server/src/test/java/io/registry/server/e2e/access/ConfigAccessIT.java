@@ -54,6 +54,10 @@ class ConfigAccessIT {
                     .as("CFG-62")
                     .extracting(Message::errorCode)
                     .containsExactly(0, 403, 0, 403);
+            ConfigClient astray = new ConfigClient(alice.connection(), "OTHER", token);
+            assertThat(List.of(astray.query("a"), astray.listen("", "a")))
+                    .extracting(answer -> answer.text("message"))
+                    .containsOnly("authorization failed! (missing permission: discover on public:OTHER:config/a)");
             String own = "?dataId=a&group=SPEC&content=x&accessToken=" + token;
             assertThat(List.of(
                             status(server, "POST", own),
