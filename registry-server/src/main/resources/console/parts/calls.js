@@ -6,6 +6,7 @@ import {t, term} from '../text.js';
 const TOPICS = [
   [/\/(login|rollback|rewind|import|clone|syntax|repair|restore|backup|beat|member|drain|hold|override|promote)\b/, ''],
   [/\/config\/(gray|beta)\b/, 'gray'],
+  [/\/config\/(changes)\b/, ''],
   [/\/ns\/(zone|traffic)\b/, ''],
   [/\/auth\/token/, 'token'],
   [/\/auth\/account/, 'user'],

@@ -1,6 +1,7 @@
 package io.registry.server.notify;
 
 import io.registry.server.core.model.Dubbo;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A stretch of the history after a cursor, as one target sees it.
  *
  * @param first the first of the changes that the target wants; no more than a chat message lists
- * @param count all the changes that it wants
+ * @param count all the changes that it wants; for a chat, a change set is one
  * @param restored the versions that were left out because a restore or an import added them
  * @param lastId where the stretch ends
  * @param afterGap whether versions are missing in or before the stretch
@@ -29,6 +30,7 @@ record Backlog(List<Notice.Change> first, int count, int restored, long lastId, 
         int restored = 0;
         long lastId = cursor.lastId();
         boolean gap = cursor.afterGap();
+        ChangeSetMark open = null;
         for (ConfigVersion version : history.after(lastId)) {
             boolean isRestored = isRestored(version, history, cursor);
             String ending = promoted(version, history.version(version.id() + 1));
@@ -43,7 +45,12 @@ record Backlog(List<Notice.Change> first, int count, int restored, long lastId, 
             gap |= !isRestored && version.id() != lastId + 1;
             lastId = version.id();
             restored += isRestored ? 1 : 0;
-            if (wanted) {
+            if (wanted && open != null && open.equals(version.changeSet())) {
+                if (count == first.size()) {
+                    first.set(count - 1, first.get(count - 1).plus(version));
+                }
+            } else if (wanted) {
+                open = target.format().isChat() ? version.changeSet() : null;
                 if (first.size() < ChatText.NOTICES_MAX) {
                     String promoted = promoted(history.version(version.id() - 1), version);
                     first.add(new Notice.Change(version, ending.isEmpty() ? promoted : ending));

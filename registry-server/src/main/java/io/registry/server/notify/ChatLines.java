@@ -2,6 +2,7 @@ package io.registry.server.notify;
 
 import io.registry.api.model.ServiceKey;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.diagnostics.LargestShare;
@@ -45,6 +46,9 @@ record ChatLines(Target target, Words words, Installation installation) {
         if (notice instanceof Notice.Change change) {
             long atMillis = change.version().atMillis();
             lines.add(nowMillis - atMillis > LATE_MILLIS ? dated(change(change), atMillis) : change(change));
+            if (change.count() > 1) {
+                change.listed().forEach(version -> lines.add("- " + effect(version, "")));
+            }
         } else if (notice instanceof Notice.Started started) {
             addStart(started, lines);
         } else if (notice instanceof Notice.Ended ended) {
@@ -65,15 +69,23 @@ record ChatLines(Target target, Words words, Installation installation) {
 
     private String change(Notice.Change change) {
         ConfigVersion version = change.version();
-        ConfigKey key = version.key();
-        String path = value(path(key.namespace(), key.group(), key.dataId()), PATH_MAX);
-        String verb = version.change().name().toLowerCase(Locale.ROOT);
-        String line = change.promoted().isEmpty()
-                ? words.of(version.gray() == null ? verb : "gray." + verb, path, value(version.grayName(), NAME_MAX))
-                : words.of("promoted", path, value(change.promoted(), NAME_MAX));
+        ChangeSetMark set = version.changeSet();
+        String namespace = value(installation.namespace(version.key().namespace()), PATH_MAX);
+        String line = set != null && change.count() > 1
+                ? words.of("change-set", change.count(), namespace, value(set.id(), NAME_MAX))
+                : effect(version, change.promoted());
         line = with(line, "user", version.user(), NAME_MAX);
         line = with(line, "address", version.address(), NAME_MAX);
         return with(line, "message", version.message(), MESSAGE_MAX);
+    }
+
+    private String effect(ConfigVersion version, String promoted) {
+        ConfigKey key = version.key();
+        String path = value(path(key.namespace(), key.group(), key.dataId()), PATH_MAX);
+        String verb = version.change().name().toLowerCase(Locale.ROOT);
+        return promoted.isEmpty()
+                ? words.of(version.gray() == null ? verb : "gray." + verb, path, value(version.grayName(), NAME_MAX))
+                : words.of("promoted", path, value(promoted, NAME_MAX));
     }
 
     private String with(String line, String key, String text, int max) {

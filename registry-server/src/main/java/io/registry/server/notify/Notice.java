@@ -2,6 +2,7 @@ package io.registry.server.notify;
 
 import io.registry.server.core.model.config.ConfigVersion;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** One event for a target: a call to a webhook, or an item of a chat message. */
 sealed interface Notice {
@@ -13,8 +14,23 @@ sealed interface Notice {
      * A version of the history. It holds the entry's text, which must never be sent.
      *
      * @param promoted the gray release of whose promotion this version is a half; otherwise empty
+     * @param listed for a chat, the first versions of its change set that the target wants, of {@code count} in all
      */
-    record Change(ConfigVersion version, String promoted) implements Notice {}
+    record Change(ConfigVersion version, String promoted, List<ConfigVersion> listed, int count) implements Notice {
+
+        private static final int LISTED_MAX = 5;
+
+        Change(ConfigVersion version, String promoted) {
+            this(version, promoted, List.of(version), 1);
+        }
+
+        Change plus(ConfigVersion next) {
+            List<ConfigVersion> more = Stream.concat(listed.stream(), Stream.of(next))
+                    .limit(LISTED_MAX)
+                    .toList();
+            return new Change(version, promoted, more, count + 1);
+        }
+    }
 
     /**
      * A problem has lasted. For a chat, one notice stands for all services of a Dubbo application.

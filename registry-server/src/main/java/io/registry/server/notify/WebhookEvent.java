@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.registry.server.codec.Sha256;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.diagnostics.LargestShare;
@@ -92,6 +93,10 @@ record WebhookEvent(String id, String type, long atMillis, Map<String, Object> d
         data.put("message", version.message());
         data.put("afterGap", afterGap);
         data.put("promoted", change.promoted());
+        ChangeSetMark set = version.changeSet();
+        if (set != null) {
+            data.put("changeSetId", set.id());
+        }
         String type = "config." + version.change().name().toLowerCase(Locale.ROOT);
         return new WebhookEvent("config_" + version.id() + "_" + version.atMillis(), type, version.atMillis(), data);
     }

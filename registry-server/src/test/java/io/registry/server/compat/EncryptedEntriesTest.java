@@ -118,6 +118,28 @@ class EncryptedEntriesTest {
     }
 
     @Test
+    void aChangeSetEncryptsAndLimitsItsTextsLikeAPublication() {
+        String set = "{\"entries\":[{\"groupName\":\"G\",\"dataId\":\"" + NAME
+                + "\",\"expectedMd5\":\"%s\",\"content\":\"%s\"}]}";
+        String changes = ENTRY + "/changes?namespaceId=" + namespace;
+
+        String md5 = http.json(set.formatted("", PLAIN))
+                .post(changes)
+                .data()
+                .findValue("md5")
+                .asString();
+
+        assertThat(stored(NAME).get(0)).matches("[0-9a-f]{64}");
+        assertThat(http.json(set.formatted(md5, PLAIN)).post(changes).ok()).contains("unchanged");
+        assertThat(http.json(set.formatted(md5, "x".repeat(600)))
+                        .post(changes)
+                        .expect(400)
+                        .body())
+                .contains("once encrypted");
+        assertThat(text(NAME)).isEqualTo(PLAIN);
+    }
+
+    @Test
     void plainTextIsEncryptedAndTheSameWordsKeepTheirCiphertext() {
         try (ConfigClient client = ConfigClient.on(server, "G")) {
             client.publish(NAME, PLAIN, "tenant", namespace);

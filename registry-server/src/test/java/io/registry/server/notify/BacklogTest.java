@@ -2,11 +2,13 @@ package io.registry.server.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigHistory;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.model.config.WriteContext;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which versions of the history are news. */
@@ -62,6 +64,37 @@ class BacklogTest {
         assertThat(backlog.first())
                 .map(change -> change.version().id() + change.promoted())
                 .containsExactly("2first", "3", "4");
+    }
+
+    @Test
+    void aChatGetsAChangeSetAsOneChangeAndAWebhookEachOfItsVersions() {
+        ConfigHistory history = ConfigHistory.EMPTY;
+        for (int id = 1; id <= 9; id++) {
+            ChangeSetMark set = id <= 7 ? new ChangeSetMark("one", 7) : id == 8 ? new ChangeSetMark("two", 1) : null;
+            history = history.plus(new ConfigVersion(
+                    id, key("e" + id), ConfigVersion.Change.UPDATED, Samples.ENTRY, "ann", "", NOW, "tidy", null, set));
+        }
+        Target chat = Samples.target(Format.WECOM, Language.EN);
+        Installation installation = Samples.installation("prod", "");
+
+        Backlog backlog = Backlog.read(history, Cursor.startingAt(0, NOW), chat, Integer.MAX_VALUE);
+
+        assertThat(backlog.count()).isEqualTo(3);
+        Message message = new Message(List.copyOf(backlog.first()), 0, 0, false);
+        assertThat(new ChatText(chat, installation).of(message, false, NOW)).isEqualTo("""
+                [registry] prod
+                Made 7 changes in public as the change set one by ann: tidy
+                - Updated public/G/e1
+                - Updated public/G/e2
+                - Updated public/G/e3
+                - Updated public/G/e4
+                - Updated public/G/e5
+                Updated public/G/e8 by ann: tidy
+                Updated public/G/e9 by ann: tidy""");
+        assertThat(read(history, 5).first())
+                .map(change -> WebhookEvent.of(new Message(List.of(change), 0, 0, false), installation, NOW))
+                .map(event -> event.data().get("dataId") + " " + event.data().get("changeSetId"))
+                .containsExactly("e6 one", "e7 one", "e8 two", "e9 null");
     }
 
     private static ConfigVersion endOfRelease(long id, long atMillis) {

@@ -49,6 +49,15 @@ class WellFormedTextsTest {
             }
             assertThat(post(server, "/v3/admin/cs/config/import", archive.toByteArray()))
                     .contains("G/b.json: " + REFUSAL);
+            String set =
+                    "{\"entries\":[{\"groupName\":\"G\",\"dataId\":\"a\",\"content\":\"[\",\"expectedMd5\":\"%s\"}]}"
+                            .formatted(client.query("a").text("md5"));
+            assertThat(server.http()
+                            .json(set)
+                            .post("/v3/admin/cs/config/changes")
+                            .expect(400)
+                            .body())
+                    .contains("G/a: " + REFUSAL);
             assertThat(client.query("a").text("content")).isEqualTo("[]");
             grayReleasesAreCheckedByTheTypeOfTheirEntry(server, client);
         }

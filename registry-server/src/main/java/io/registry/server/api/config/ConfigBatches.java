@@ -116,10 +116,12 @@ final class ConfigBatches {
                 configuration.keysOf(copies.stream().map(Copy::cfgId).collect(Collectors.toSet()));
         authorizeUnnamed(policy, call, Rule.INSPECT, sources.values());
         Map<ConfigKey, ConfigOperator.Draft> drafts = new LinkedHashMap<>();
+        // One state, so that a clone has no half of a change set.
+        Map<ConfigKey, ConfigEntry> all = configuration.all();
         long chars = 0;
         for (Copy copy : copies) {
             ConfigKey source = sources.get(copy.cfgId());
-            ConfigEntry entry = source == null ? null : configuration.get(source);
+            ConfigEntry entry = source == null ? null : all.get(source);
             if (source == null || entry == null) {
                 throw new RegistryException(
                         ErrorCode.NOT_FOUND,
