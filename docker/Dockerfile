@@ -34,7 +34,7 @@ RUN ratis=$(ls ../app/lib/ratis-thirdparty-misc-*.jar) \
  && jar --create --no-manifest --no-compress --file "$ratis" .
 
 FROM $BASE
-# The operator of Nacos waits for the members with ping. Health checks of its compose files, and bin/resize, use curl.
+# The operator of Nacos waits for the members with ping. Health checks of its compose files use curl.
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends ca-certificates curl iputils-ping \
  && apt-get clean \
@@ -51,7 +51,7 @@ RUN groupadd --gid 10001 registry \
 COPY --from=runtime /runtime /opt/java/openjdk
 COPY --from=application /build/native /usr/java/packages/lib
 COPY --from=application --chown=registry:registry /build/app /opt/registry
-COPY --chown=registry:registry registry-server/target/bin/registry docker/ready docker/resize /opt/registry/bin/
+COPY --chown=registry:registry registry-server/target/bin/registry docker/ready /opt/registry/bin/
 
 USER 10001:10001
 WORKDIR /opt/registry

@@ -1,4 +1,4 @@
-{{/* An upgrade with --reuse-values brings no defaults for values that the earlier chart lacked, so those may be missing. */}}
+{{/* An upgrade with --reuse-values brings no defaults for values that the previous release's chart lacked, so those may be missing. */}}
 
 {{/* Takes a list: the root, then further labels. */}}
 {{- define "registry.labels" -}}
@@ -110,10 +110,8 @@ httpGet: {path: /nacos/actuator/health/{{ .probe }}, port: http{{ if eq (include
     {{- if and (eq .type "Ready") (eq .status "True") }}
       {{- if lt $ordinal $wanted }}
         {{- $staying = add1 $staying }}
-      {{- else if contains "REGISTRY_CLUSTER_STATEFUL_SET" (toJson $pod.spec.containers) }}
-        {{- $leaving = add1 $leaving }}
       {{- else }}
-        {{- fail (printf "replicas: %d, but %s is of an earlier chart and would stay a member (expected: an upgrade with %d replicas first)" $wanted $pod.metadata.name $.now) }}
+        {{- $leaving = add1 $leaving }}
       {{- end }}
     {{- end }}
   {{- end }}

@@ -224,7 +224,6 @@ const texts = {
   removeMemberEffect:
     'Its clients move to the others. Of the {0} members that remain, {1} must run for persistent writes.',
   memberVersion: 'Version',
-  olderVersion: 'An older one',
   uptime: 'Uptime',
   latestBackup: 'Latest scheduled backup: {0} ({1})',
   noBackupYet: 'Latest scheduled backup: none yet',

@@ -219,7 +219,6 @@ const texts = {
   addMemberEffect: '该服务器须已使用本集群密钥启动并等待加入。它会先复制数据，再参与投票。',
   removeMemberEffect: '其客户端将迁移到其他节点。剩余 {0} 个节点中须有 {1} 个运行才能持久化写入。',
   memberVersion: '版本',
-  olderVersion: '较旧版本',
   uptime: '运行时长',
   latestBackup: '最近一次定时备份：{0}（{1}）',
   noBackupYet: '最近一次定时备份：暂无',

@@ -20,7 +20,7 @@ const TONES = {
   applied: 'good',
 };
 
-/** An older member sends no state. @param {Listener} row */
+/** The list for a planned release has no states. @param {Listener} row */
 const stateOf = ({state, current}) => state ?? (current ? 'received' : 'behind');
 
 /** @param {Listener} row */

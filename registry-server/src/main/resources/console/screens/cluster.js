@@ -80,7 +80,7 @@ function memberTable(members) {
             : badge('bad', t('silent')),
       },
       {title: t('role'), cell: row => (row.leader ? t('leader') : row.figures ? t('follower') : nothing)},
-      {title: t('memberVersion'), cell: ({figures}) => figures && (figures.version ?? t('olderVersion'))},
+      {title: t('memberVersion'), cell: ({figures}) => figures?.version},
       {title: t('uptime'), cell: ({figures}) => uptime(figures?.startedMillis)},
       {title: t('instances'), kind: 'number', cell: ({figures}) => figures && count(figures.instances)},
       {title: t('connections'), kind: 'number', cell: ({figures}) => figures && count(figures.connections)},

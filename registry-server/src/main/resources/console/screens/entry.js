@@ -263,7 +263,6 @@ function listeners(key, need, gray) {
           ],
           {empty: t(listing().search ? 'noRows' : 'noListeners')},
         ),
-        data.olderMembers?.length ? html`<p>${t('listenersOfOlder', data.olderMembers.join(', '))}</p>` : nothing,
         nameHint(data.listeners.pageItems),
         mergedPager(data.listeners),
       ],

@@ -15,8 +15,7 @@
  *   reason?: string}} Listener
  * @typedef {{grayName: string, states: Record<string, number>, retryingClients: number, undecidedClients: number}} Outcomes
  * @typedef {{entryId: string, md5: string, behind: number, listeners: Page<Listener>,
- *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[], outcomes?: Outcomes[],
- *   olderMembers?: string[]}} Listeners
+ *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[], outcomes?: Outcomes[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
  *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
  *   entry, or the text that it has replaced.

@@ -123,12 +123,12 @@ final class Delivery<K, D> {
             if (losses == 0) {
                 long roundTripMillis = node.nowMillis() - sentMillis;
                 slow = roundTripMillis > timeoutMillis / 4;
-                resize(sent.batch().bytes(), leadMillis == null ? roundTripMillis : appliedMillis(ack) - leadMillis);
+                resize(sent.batch().bytes(), leadMillis == null ? roundTripMillis : ack.appliedMillis() - leadMillis);
             }
             return Outcome.TAKEN;
         }
         if (leadProbe != 0 && ack.sequence() == leadProbe) {
-            leadMillis = appliedMillis(ack);
+            leadMillis = ack.appliedMillis();
         }
         if (sent != null && ack.sequence() >= firstProbe) {
             if (isOutdated()) {
@@ -142,11 +142,6 @@ final class Delivery<K, D> {
             transmit(sent);
         }
         return Outcome.PENDING;
-    }
-
-    /** A member before 1.6.0 does not say. The arrival is less exact, because acknowledgements wait behind the peer's messages. */
-    private long appliedMillis(SyncAck<K, D> ack) {
-        return ack.appliedMillis() == 0 ? node.nowMillis() : ack.appliedMillis();
     }
 
     /** Cuts the backoff short, because the peer has shown that it waits for something. */

@@ -46,18 +46,5 @@ public record DistroStatus(
             long differingMillis,
             int loading,
             int setAside,
-            long unansweredMillis) {
-
-        /** Creates the state of a peer that has answered nothing since its oldest waiting change. */
-        public Peer(
-                Member member,
-                int waiting,
-                long lagMillis,
-                int differing,
-                long differingMillis,
-                int loading,
-                int setAside) {
-            this(member, waiting, lagMillis, differing, differingMillis, loading, setAside, lagMillis);
-        }
-    }
+            long unansweredMillis) {}
 }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node depends on no snapshot once it is settled and has seen a majority. A member knows better if it depends on
  * none, or on one that is over half a lease later. Unless its snapshot is that much older, it also does if it has
  * settled first, or belongs to a majority that was ready before this node restored. No node accepts orphans from one
- * with a clearly older snapshot. Members of 1.2.0 and earlier announce no time and never give way.
+ * with a clearly older snapshot.
  *
  * <p>The times are those of the hybrid clock, which all members shared while they ran. A wrong wall clock can therefore
  * make two snapshots seem equally old, in which case both count, but does not reverse their order.
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SavedRecords<K, D> {
 
-    /** The time of a node without a snapshot, and of one that is too old to announce a time. */
+    /** The time of a node without a snapshot. */
     static final long NONE = 0;
 
     /** The time of a snapshot that gives way to any other. */

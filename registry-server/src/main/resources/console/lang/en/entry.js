@@ -22,7 +22,6 @@ export default {
   retryingReason: 'It keeps reading the text, so its refresh probably fails.',
   listenersRejected: 'Listeners that have rejected this text: {0}.',
   listenersRetrying: 'Listeners that probably fail to apply this text: {0}.',
-  listenersOfOlder: 'The listeners of older members count as having received the text: {0}',
   goBack: 'Go back',
   onlyReceived:
     'A listener has only received the text. Its client does not report whether it worked, so check the application.',

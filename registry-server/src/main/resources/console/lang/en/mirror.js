@@ -60,8 +60,6 @@ export default {
   'obstacle.unlisted-nodes': 'Nodes there that registry.mirror.servers does not name.',
   'obstacle.uncreated-namespaces':
     'Applications in namespaces that were never created in Nacos 3 and have no instance, subscriber or entry here.',
-  'obstacle.older-member':
-    'Entries, persistent values and further nodes: the member that compares has an older version.',
   'obstacle.publishers': 'Which applications publish entries. Entries are not mirrored, so move their readers first.',
   'obstacle.readers': 'Clients that only read configuration, or only query.',
   'obstacle.http-readers': 'HTTP clients that only read configuration, or only query.',

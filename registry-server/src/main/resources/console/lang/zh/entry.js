@@ -21,7 +21,6 @@ export default {
   retryingReason: '它在反复读取此内容，可能是刷新失败。',
   listenersRejected: '{0} 个监听者拒绝了此内容。',
   listenersRetrying: '{0} 个监听者可能无法应用此内容。',
-  listenersOfOlder: '以下节点版本较旧，其监听者一律计为已收到：{0}',
   goBack: '回退',
   onlyReceived: '有监听者只是收到了此内容。其客户端不会上报是否生效，请检查应用。',
   twoWrites:

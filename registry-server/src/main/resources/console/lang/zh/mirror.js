@@ -53,7 +53,6 @@ export default {
   'obstacle.clients-unlisted': '{0} 个对端节点拒绝列出其客户端。',
   'obstacle.unlisted-nodes': '未列在 registry.mirror.servers 中的对端节点。',
   'obstacle.uncreated-namespaces': 'Nacos 3 中从未创建、在本端也没有实例、订阅者或配置的命名空间里的应用。',
-  'obstacle.older-member': '配置、持久实例的值和其余节点：负责比对的节点版本较旧。',
   'obstacle.publishers': '哪些应用会发布配置。配置不参与同步，请先迁移它们的读取方。',
   'obstacle.readers': '只读取配置或只查询而不订阅的客户端。',
   'obstacle.http-readers': '只读取配置或只查询而不订阅的 HTTP 客户端。',

@@ -36,8 +36,7 @@ import org.slf4j.LoggerFactory;
  * atomically. The modification time shows when the content was last confirmed: while connected, the client touches the
  * files of its subscriptions every minute. Files untouched for {@link #KEPT} are deleted.
  *
- * <p>Each registry has its own directory, named after its servers. Earlier versions used one directory per namespace;
- * the first client to load those files moves them.
+ * <p>Each registry has its own directory, named after its servers.
  *
  * <p><b>Threading</b>: for the client loop, except {@link #load}. Files are written on the I/O thread.
  */
@@ -134,7 +133,6 @@ public final class DiskCache {
 
     /** Reads the cache on the calling thread, skipping unreadable files. */
     public List<WireService> load() {
-        takeOver();
         List<WireService> services = new ArrayList<>();
         Instant oldest = Instant.MAX;
         // Newest first, in case two files describe the same service.
@@ -156,38 +154,16 @@ public final class DiskCache {
         return services;
     }
 
-    /** Moves files of the earlier layout here, unless a newer file exists. */
-    private void takeOver() {
-        Map<Path, FileTime> here = finished(directory);
-        finished(ofNamespace).forEach((file, time) -> {
-            Path target = directory.resolve(file.getFileName());
-            FileTime own = here.get(target);
-            if (own != null && own.compareTo(time) >= 0) {
-                return;
-            }
-            try {
-                Files.createDirectories(directory);
-                Files.move(file, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            } catch (NoSuchFileException e) {
-                log.debug("cache file already moved by another client: file={}", file);
-            } catch (IOException e) {
-                failed(e);
-            }
-        });
-    }
-
     private Map<Path, FileTime> finished(Path of) {
         Map<Path, FileTime> found = files(of);
         found.keySet().removeIf(file -> file.toString().endsWith(UNFINISHED));
         return found;
     }
 
-    /** Deletes expired files, including those of other registries and of the earlier layout. */
+    /** Deletes expired files, including those of other registries. */
     private void deleteOld() {
         FileTime limit = FileTime.from(Instant.now().minus(KEPT));
-        List<Path> all = new ArrayList<>(entries(ofNamespace.resolve(REGISTRIES)));
-        all.add(ofNamespace);
-        for (Path each : all) {
+        for (Path each : entries(ofNamespace.resolve(REGISTRIES))) {
             files(each).forEach((file, time) -> {
                 if (time.compareTo(limit) < 0) {
                     try {
@@ -210,7 +186,7 @@ public final class DiskCache {
                     found.put(each, is.lastModifiedTime());
                 }
             } catch (NoSuchFileException e) {
-                log.debug("cache file was deleted or moved: file={}", each);
+                log.debug("cache file was deleted: file={}", each);
             } catch (IOException e) {
                 failed(e);
             }

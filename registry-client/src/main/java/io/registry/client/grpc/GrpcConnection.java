@@ -122,11 +122,6 @@ public final class GrpcConnection {
         return id;
     }
 
-    /** Whether the client has closed this connection. */
-    public boolean closed() {
-        return closed;
-    }
-
     private void onReceived() {
         lastReceivedMillis = loop.nowMillis();
         source.messageReceived();

@@ -133,14 +133,9 @@ public final class HttpCaller {
      *
      * @param path including the context path
      * @param form the form body, or null
+     * @param bearer a token, or null. It travels in a header, because servers log their URLs
      * @return the response, even with an error status; fails with an {@link IOException} if all attempts fail
      */
-    public CompletableFuture<HttpAnswer> call(
-            Turn turn, String method, String path, Map<String, String> query, @Nullable Map<String, String> form) {
-        return call(turn, method, path, query, form, null);
-    }
-
-    /** Queues a call with a token, or null. It travels in a header, because servers log their URLs. */
     public CompletableFuture<HttpAnswer> call(
             Turn turn,
             String method,

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,19 +122,16 @@ class DiskCacheTest {
         Path left = written(cache, "left");
         Path restored = written(cache, "restored");
         Path elsewhere = written(cache("127.0.0.1:8849"), "elsewhere");
-        Path ofEarlierVersion = Files.copy(left, directory.resolve("G%40%40earlier"));
-        age(ofEarlierVersion);
         Path failover = Files.createDirectories(directory.resolve("failover")).resolve("G%40%40followed");
         Files.copy(left, failover);
         age(failover);
-        // On Windows, a copy would keep the age of its original.
-        Path lately = Files.write(directory.resolve("G%40%40lately"), Files.readAllBytes(left));
 
         onLoop(() -> cache.confirm(List.of(view("followed", true), view("restored", false))));
 
-        Await.until("old files have gone", () -> !Files.exists(ofEarlierVersion));
-        assertThat(List.of(left, restored, elsewhere)).noneMatch(Files::exists);
-        assertThat(List.of(followed, failover, lately)).allMatch(Files::exists);
+        Await.until(
+                "old files have gone",
+                () -> Stream.of(left, restored, elsewhere).noneMatch(Files::exists));
+        assertThat(List.of(followed, failover)).allMatch(Files::exists);
         assertThat(Files.getLastModifiedTime(followed).toInstant())
                 .isAfter(Instant.now().minus(Duration.ofMinutes(5)));
     }

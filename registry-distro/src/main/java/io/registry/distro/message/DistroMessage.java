@@ -199,7 +199,7 @@ public sealed interface DistroMessage<K, D> {
      * @param ofIncarnation the incarnation that sent the acknowledged message
      * @param wants requests for records whose updates were insufficient
      * @param unreadable whether the message could not be decoded, so that nothing was applied
-     * @param appliedMillis when the message was applied, on the monotonic clock of this sender; 0 if it does not say
+     * @param appliedMillis when the message was applied, on the monotonic clock of this sender; 0 if it was not
      */
     record SyncAck<K, D>(
             NodeId sender,

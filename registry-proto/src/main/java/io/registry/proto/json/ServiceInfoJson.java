@@ -58,17 +58,6 @@ public final class ServiceInfoJson {
     }
 
     /**
-     * Returns the same as {@link #tail}.
-     *
-     * @deprecated use {@link #tail}
-     */
-    @Deprecated(since = "1.0")
-    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a new dependency.
-    public static byte[] tailV1(long lastRefTimeMillis, boolean reachProtectionThreshold) {
-        return tail(lastRefTimeMillis, reachProtectionThreshold);
-    }
-
-    /**
      * Encodes the edits of a delta as properties with a leading comma.
      *
      * @param removed indexes in the base list

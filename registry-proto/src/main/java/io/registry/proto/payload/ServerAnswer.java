@@ -67,10 +67,5 @@ public sealed interface ServerAnswer {
      * @param denied those that the client may not read; Nacos names none
      */
     record StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries, List<ConfigRequest.Entry> denied)
-            implements ServerAnswer {
-
-        public StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries) {
-            this(ack, entries, List.of());
-        }
-    }
+            implements ServerAnswer {}
 }

@@ -26,9 +26,7 @@ public record Principal(
     public enum Kind {
         ANONYMOUS,
         /** An authenticated user. */
-        USER,
-        /** A cluster member that acts on its own. */
-        NODE
+        USER
     }
 
     public record Token(String id, String name, boolean readOnly) {}
@@ -56,10 +54,6 @@ public record Principal(
 
     public static Principal user(String name) {
         return new Principal(Kind.USER, name, null, null);
-    }
-
-    public static Principal node(String id) {
-        return new Principal(Kind.NODE, id, null, null);
     }
 
     public static Principal proven(String name, Proof proof) {

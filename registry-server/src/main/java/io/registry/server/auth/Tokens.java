@@ -137,11 +137,11 @@ public final class Tokens {
                 .field("sub", user)
                 .field("exp", end)
                 .field("ver", version);
-        // A member of 1.7.0 refuses a token with a further claim.
+        // A member of 1.7.0 refuses a token with a further claim. This condition goes in 2.1.0.
         if (stored != null && FeatureLevel.of(state) >= FeatureLevel.VERSION_2_0) {
             payload.field("sig", proofs.make(stored, user, version, end));
         }
-        // Nimbus's builder would put the key first, and a member of 1.7.0 refuses that.
+        // Nimbus's builder would put the key first, and a member of 1.7.0 refuses that. That reason goes in 2.1.0.
         Base64URL header = Base64URL.encode("{\"alg\":\"HS256\",\"kid\":\"" + key.id() + "\"}");
         try {
             JWSObject token = new JWSObject(

@@ -130,13 +130,7 @@ final class ReplicatedState {
                 local.ports(peers, jitter()),
                 local.replicas());
         sampler = new DistroSampler(loop, distro, local.clock());
-        members = new Members(
-                raft.membership(),
-                peers,
-                sampler::isDown,
-                local.clock()::monotonicMillis,
-                new PeerJson(),
-                threads.clusterCalls());
+        members = new Members(raft.membership(), peers, sampler::isDown, new PeerJson(), threads.clusterCalls());
         clocks = new MajorityClock(members, local.clock()::wallMillis);
         snapshot = new WarmRestart(
                 properties.dataDir(),

@@ -35,10 +35,10 @@ final class Applications {
     private final Map<String, List<String>> namesByAddress = new HashMap<>();
     private @Nullable Map<String, Set<Published>> byHost;
 
-    /** An inferred name reveals a service, so it needs one of {@code readable}. An older member sends none. */
-    Applications(Core core, @Nullable List<Grant> readable) {
+    /** An inferred name reveals a service, so it needs one of {@code readable}. */
+    Applications(Core core, List<Grant> readable) {
         this.core = core;
-        this.readable = readable == null ? List.of() : readable;
+        this.readable = readable;
     }
 
     /** Returns what the process of a subscriber has registered in a namespace, whoever may see it. */

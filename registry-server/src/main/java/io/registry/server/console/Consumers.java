@@ -64,9 +64,9 @@ final class Consumers {
      *
      * @param consumer a client id, IP address or application
      * @param instance the address to look for in each acknowledged list
-     * @param area instead of {@code instance}. A member that does not know it omits no subscription
+     * @param area instead of {@code instance}
      * @param holdersOnly whether to omit subscriptions whose list certainly lacks it
-     * @param readable what the caller may read; null from an older member
+     * @param readable what the caller may read
      */
     record Query(
             @Nullable String namespace,
@@ -77,7 +77,7 @@ final class Consumers {
             boolean holdersOnly,
             boolean behindOnly,
             ListQuery listing,
-            @Nullable List<Grant> readable) {
+            List<Grant> readable) {
 
         Query head() {
             return new Query(
@@ -146,12 +146,12 @@ final class Consumers {
         }
     }
 
-    /** {@code anySpelling} is false from a member before 2.0.0, which compares addresses as texts. */
+    /** {@code anySpelling} is false from a member of 1.7.0, which compares addresses as texts. It goes in 2.1.0. */
     private record Part(
             int total,
             int behind,
             List<Row> first,
-            @Nullable List<Unconfirmed> unconfirmed,
+            List<Unconfirmed> unconfirmed,
             boolean reconnecting,
             boolean anySpelling) {}
 
@@ -220,7 +220,7 @@ final class Consumers {
                 .merged(rows, order, all.stream().mapToInt(Part::total).sum());
         Map<String, Unconfirmed> unconfirmed = new TreeMap<>();
         all.stream()
-                .flatMap(part -> Stream.ofNullable(part.unconfirmed()).flatMap(List::stream))
+                .flatMap(part -> part.unconfirmed().stream())
                 .forEach(each -> unconfirmed.merge(each.reason(), each, Unconfirmed::plus));
         int behind = all.stream().mapToInt(Part::behind).sum();
         return new Merged(

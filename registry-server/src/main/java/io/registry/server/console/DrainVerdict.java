@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 record DrainVerdict(boolean confirmed, @Nullable String obstacle) {
 
-    /** A member before 2.0.0 neither drains nor finds an instance that has registered its address as {@code ip}. */
+    /** A member of 1.7.0 neither drains nor finds an instance that has registered its address as {@code ip}. Goes in 2.1.0. */
     record Misspelled(String member, String ip) {}
 
     /**

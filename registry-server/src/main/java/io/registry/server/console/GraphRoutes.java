@@ -222,7 +222,7 @@ final class GraphRoutes {
     }
 
     private Part local(ServiceKey service) {
-        Applications applications = new Applications(core, null);
+        Applications applications = new Applications(core, List.of());
         Map<ClientId, Client> clients = new HashMap<>();
         Map<End, Edge> callers = new HashMap<>();
         Map<End, Edge> callees = new HashMap<>();

@@ -138,20 +138,12 @@ final class HistoryRoutes {
         Map<String, Long> cursors = cursors(params.get(BEFORE));
         ClusterCalls.Results<MemberHistory.Part> results = parts.apply(new Query(filter, cursors));
         HistoryMerge merge = new HistoryMerge(results.byMember());
-        // An older member neither filters by permissions nor folds.
-        List<HistoryMerge.Row> permitted = merge.take(limit).stream()
-                .filter(row -> filter.permits(row.event()))
-                .toList();
-        List<HistoryMerge.Row> rows = permitted.stream()
-                .filter(row -> !filter.fold() || row.generated() == null)
-                .toList();
+        List<HistoryMerge.Row> rows = merge.take(limit);
         // An unreachable member keeps its position.
         cursors.putAll(merge.cursors());
-        int folded = permitted.size()
-                - rows.size()
-                + results.byMember().entrySet().stream()
-                        .mapToInt(each -> each.getValue().foldedUpTo(cursors.getOrDefault(each.getKey(), 0L)))
-                        .sum();
+        int folded = results.byMember().entrySet().stream()
+                .mapToInt(each -> each.getValue().foldedUpTo(cursors.getOrDefault(each.getKey(), 0L)))
+                .sum();
         boolean more = merge.cursors().values().stream().anyMatch(cursor -> cursor > 0);
         String next = cursors.entrySet().stream()
                 .map(each -> each.getKey() + "~" + each.getValue())

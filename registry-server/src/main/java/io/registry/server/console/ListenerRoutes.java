@@ -16,7 +16,6 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ConfigListenerView;
 import io.registry.server.core.push.ConfigListeners;
 import io.registry.server.core.push.ListenerOutcome;
-import io.registry.server.core.push.ListenerOutcome.Refresh;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Page;
 import io.registry.server.http.Access;
@@ -51,7 +50,7 @@ final class ListenerRoutes {
     private static final int LABEL_CHARS_MAX = 1_024;
 
     /**
-     * A listener. An older member sends none of the last six components.
+     * A listener.
      *
      * @param clientIp the address that the client declares, which the rules of gray releases compare; like labels, only on request
      * @param grayName the release whose text is due to it; left out for the plain text
@@ -129,9 +128,9 @@ final class ListenerRoutes {
             @Nullable String grayName,
             GrayRule.@Nullable Kind kind,
             @Nullable String expression,
-            @Nullable Boolean claims,
-            @Nullable List<Grant> readable,
-            @Nullable Boolean states) {}
+            boolean claims,
+            List<Grant> readable,
+            boolean states) {}
 
     /** The listeners to which one text is due, whatever release is asked for. {@code grayName} is empty for the plain text. */
     private record Share(String grayName, int total, int behind) {
@@ -163,33 +162,13 @@ final class ListenerRoutes {
             int total,
             int behind,
             List<Row> first,
-            @Nullable List<Share> shares,
-            @Nullable List<ListenerOutcomes> outcomes) {
-
-        Stream<Share> allShares() {
-            return shares == null ? Stream.of(new Share("", total, behind)) : shares.stream();
-        }
-
-        /** The listeners of an older member count as received. */
-        Stream<ListenerOutcomes> allOutcomes() {
-            return outcomes != null
-                    ? outcomes.stream()
-                    : allShares()
-                            .flatMap(share -> Stream.of(
-                                    ListenerOutcomes.of(
-                                            share.grayName(), ListenerState.BEHIND, Refresh.UNDECIDED, share.behind()),
-                                    ListenerOutcomes.of(
-                                            share.grayName(),
-                                            ListenerState.RECEIVED,
-                                            Refresh.UNDECIDED,
-                                            share.total() - share.behind())));
-        }
-    }
+            List<Share> shares,
+            @Nullable List<ListenerOutcomes> outcomes) {}
 
     /**
      * {@code entryId} changes with each write. It and {@code md5} are empty if the entry does not exist. {@code shares} is
      * left out unless the entry has a gray release or one is planned, and {@code releases} unless it has one.
-     * {@code outcomes} and {@code olderMembers}, which know no states, come only on request.
+     * {@code outcomes} come only on request, and so does {@code olderMembers}, which is always empty.
      */
     private record Listeners(
             String md5,
@@ -253,7 +232,7 @@ final class ListenerRoutes {
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
         ConfigTexts texts = texts(key, query);
         Applications names = new Applications(core, query.readable());
-        boolean withStates = Boolean.TRUE.equals(query.states());
+        boolean withStates = query.states();
         AddressSearch search = new AddressSearch(query.listing().search());
         List<Map.Entry<Row, ConfigListenerView>> found =
                 HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
@@ -279,7 +258,7 @@ final class ListenerRoutes {
                 (int) rows.stream().filter(each -> !each.getKey().current()).count(),
                 rows.stream()
                         .limit(depth)
-                        .map(each -> Boolean.TRUE.equals(query.claims())
+                        .map(each -> query.claims()
                                 ? each.getKey().with(each.getValue().claims())
                                 : each.getKey())
                         .toList(),
@@ -377,10 +356,7 @@ final class ListenerRoutes {
                 withStates));
         Collection<Part> all = results.byMember().values();
         Page<Row> page = listing.merged(
-                all.stream()
-                        .flatMap(part -> part.first().stream())
-                        .map(row -> withStates && row.state() == null ? row.with(ListenerOutcome.RECEIVED) : row)
-                        .toList(),
+                all.stream().flatMap(part -> part.first().stream()).toList(),
                 order,
                 all.stream().mapToInt(Part::total).sum());
         return RecordJson.success(
@@ -391,17 +367,15 @@ final class ListenerRoutes {
                         page,
                         texts.gray().isEmpty() && planned == null
                                 ? null
-                                : shares(all.stream().flatMap(Part::allShares)),
+                                : shares(all.stream().flatMap(part -> part.shares().stream())),
                         texts.gray().isEmpty()
                                 ? null
                                 : texts.gray().all().stream().map(Release::of).toList(),
-                        withStates ? ListenerOutcomes.summed(all.stream().flatMap(Part::allOutcomes)) : null,
                         withStates
-                                ? results.byMember().entrySet().stream()
-                                        .filter(each -> each.getValue().outcomes() == null)
-                                        .map(Map.Entry::getKey)
-                                        .toList()
-                                : null),
+                                ? ListenerOutcomes.summed(
+                                        all.stream().flatMap(part -> Objects.requireNonNull(part.outcomes()).stream()))
+                                : null,
+                        withStates ? List.of() : null),
                 results.unreachable());
     }
 }

@@ -68,7 +68,7 @@ final class MemberHistory {
      * Selects entries; null and port 0 select all.
      *
      * @param audit whether to include callers, the parameters of their calls, and calls that concern no instance
-     * @param readable what the caller may read; null from an older member, which has admitted the caller to the whole scope
+     * @param readable what the caller may read
      * @param fold whether to count Dubbo's writes of its generated entries instead of listing them
      */
     record Filter(
@@ -82,15 +82,15 @@ final class MemberHistory {
             long fromMillis,
             long toMillis,
             boolean audit,
-            @Nullable List<Grant> readable,
+            List<Grant> readable,
             int limit,
             boolean fold) {
 
         boolean permits(Event event) {
-            Resource entry = entryOf(event.kind(), Objects.requireNonNullElse(event.detail(), ""));
-            if (audit || readable == null) {
-                return audit || entry == null;
+            if (audit) {
+                return true;
             }
+            Resource entry = entryOf(event.kind(), Objects.requireNonNullElse(event.detail(), ""));
             ServiceName concerned = event.service() == null ? service : event.service();
             Resource about = entry != null
                     ? entry
@@ -106,25 +106,15 @@ final class MemberHistory {
      *
      * @param next the cursor for older entries; 0 if there are none
      * @param reachedMillis no unread entry is newer than this
-     * @param folded the number of folded entries before each event, and after the last; null from an older member
+     * @param folded the number of folded entries before each event, and after the last
      */
-    record Part(
-            List<Event> events,
-            long next,
-            long reachedMillis,
-            @Nullable List<Integer> folded) {
+    record Part(List<Event> events, long next, long reachedMillis, List<Integer> folded) {
 
         /** Returns the number of folded entries that a reader has passed at a cursor. */
         int foldedUpTo(long cursor) {
             long passed =
                     events.stream().filter(each -> each.number() >= cursor).count();
-            return folded == null
-                    ? 0
-                    : folded.stream().limit(passed + 1).mapToInt(each -> each).sum();
-        }
-
-        private List<Integer> ownFolded() {
-            return Objects.requireNonNull(folded);
+            return folded.stream().limit(passed + 1).mapToInt(each -> each).sum();
         }
     }
 
@@ -155,7 +145,7 @@ final class MemberHistory {
         long next = log.scan(before, scan);
         Part part = new Part(scan.found, next, scan.reachedMillis, scan.folded);
         if (known != null && scan.reachedKnown) {
-            List<Integer> older = known.part().ownFolded();
+            List<Integer> older = known.part().folded();
             scan.fold(older.get(0));
             scan.folded.addAll(older.subList(1, older.size()));
             scan.found.addAll(known.part().events());
@@ -179,7 +169,7 @@ final class MemberHistory {
                         List.copyOf(part.events().subList(0, i)),
                         event.number() + 1,
                         event.atMillis(),
-                        List.copyOf(part.ownFolded().subList(0, i + 1)));
+                        List.copyOf(part.folded().subList(0, i + 1)));
             }
         }
         return part;

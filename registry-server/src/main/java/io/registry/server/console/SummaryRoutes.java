@@ -35,7 +35,7 @@ final class SummaryRoutes {
     private record Link(String address, boolean up, long waiting, long lagMillis, long differing) {}
 
     /**
-     * An older member lacks the nullable figures.
+     * What one member says of itself.
      *
      * @param featureLevel null, like {@code finalized}, while the member is loading
      * @param latestBackupMillis 0 before the first scheduled backup, and null without a schedule
@@ -48,8 +48,8 @@ final class SummaryRoutes {
             int connections,
             int subscriptions,
             List<Link> peers,
-            @Nullable String version,
-            @Nullable Long startedMillis,
+            String version,
+            long startedMillis,
             @Nullable Integer featureLevel,
             @Nullable Boolean finalized,
             @Nullable Long latestBackupMillis,

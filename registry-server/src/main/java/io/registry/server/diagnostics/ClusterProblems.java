@@ -79,11 +79,9 @@ public final class ClusterProblems {
     }
 
     private Problem noReply(MemberResult<?> result) {
-        String member = result.member().http();
-        Map<String, String> values = Map.of("cause", String.valueOf(result.problem()));
-        Problem problem =
-                result.isUnknownCall() ? Reason.OLDER.notice(member, values) : Reason.NO_REPORT.warning(member, values);
-        return problem.since(clock.wallMillis());
+        return Reason.NO_REPORT
+                .warning(result.member().http(), Map.of("cause", result.problem()))
+                .since(clock.wallMillis());
     }
 
     private static List<Report> seen(List<Problem> problems, String member) {

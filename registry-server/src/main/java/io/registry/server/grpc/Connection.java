@@ -63,9 +63,9 @@ final class Connection {
     private final AtomicLong firstExpiry = new AtomicLong(Principal.NO_END);
     private final OutboundResponses answers;
     private final UnreadResponses.Backlog backlog = new UnreadResponses.Backlog();
-    private final SplitProxyDetector.Evidence proxyEvidence = new SplitProxyDetector.Evidence();
     private final CompletableFuture<Boolean> setupWait = new CompletableFuture<>();
     private volatile @Nullable StreamWriter stream;
+    private volatile boolean sentServerCheck;
     private volatile CallerAddress address;
     private volatile Origin origin;
     private volatile String application = "";
@@ -176,7 +176,6 @@ final class Connection {
         application = details.appName();
         origin = Origin.of(Origin.Protocol.GRPC, details.address()).declaring(CallerNames.declared(details));
         claims = new GrayClient(details.address().claimed(), details.labels(), details.version());
-        // By its name, since a mirror of an earlier version knows nothing of zones.
         everything = application.equals(MirrorIds.APPLICATION)
                 ? Selection.ALL
                 : Selection.of("", Viewer.overGrpc(details.zone(), origin.apparentAddress()));
@@ -293,8 +292,12 @@ final class Connection {
         return probe;
     }
 
-    SplitProxyDetector.Evidence proxyEvidence() {
-        return proxyEvidence;
+    void noteServerCheck() {
+        sentServerCheck = true;
+    }
+
+    boolean sentServerCheck() {
+        return sentServerCheck;
     }
 
     OutboundResponses answers() {

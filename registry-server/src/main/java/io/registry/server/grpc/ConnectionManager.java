@@ -47,7 +47,6 @@ public final class ConnectionManager implements ClientResets {
     private final LongSupplier millis;
     private final LongSupplier nanos;
     private final RateLimitedLog refusalLog;
-    private final SplitProxyDetector proxies;
     private final ConnectionIds ids;
     private final ConcurrentMap<String, Connection> connections = new ConcurrentHashMap<>();
     private final ConnectionCounts counts;
@@ -86,11 +85,6 @@ public final class ConnectionManager implements ClientResets {
         this.millis = millis;
         this.nanos = nanos;
         this.refusalLog = new RateLimitedLog(nanos);
-        this.proxies = new SplitProxyDetector(nanos);
-    }
-
-    SplitProxyDetector proxies() {
-        return proxies;
     }
 
     /** Call on the connection's transport thread. */
@@ -160,7 +154,6 @@ public final class ConnectionManager implements ClientResets {
                 : HolderId.ofConnection(connection.client());
         operator.connected(connection.client(), details, holder, pusher);
         counters.setups.increment();
-        proxies.onSetup(connection);
         if (!connection.move(State.JOINING, State.REGISTERED)) {
             left(connection, false);
         }
@@ -259,9 +252,6 @@ public final class ConnectionManager implements ClientResets {
     private void left(Connection connection, boolean mayReturn) {
         counts.remove(connection.address(), connection.application());
         boolean drained = connection.drained(nanos.getAsLong()) || draining;
-        if (!drained) {
-            proxies.onDisconnect(connection);
-        }
         if (connection.timedOut() && !drained) {
             operator.timedOut(connection.client());
         } else if (mayReturn && !drained) {

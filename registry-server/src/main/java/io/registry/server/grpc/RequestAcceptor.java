@@ -108,7 +108,7 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
         }
         if (type.equals(ServerCheckRequest.TYPE)) {
             counters.countRequest(type);
-            connection.proxyEvidence().sentServerCheck = true;
+            connection.noteServerCheck();
             return checkAfterReload(connection, message);
         }
         if (readiness.isBehind() && !type.equals(HealthCheckRequest.TYPE)) {
@@ -120,7 +120,6 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             return now(Answers.noHandler());
         }
         if (!connection.registered()) {
-            manager.proxies().onUnregisteredRequest(connection);
             CompletionStage<OutboundEnvelope> later =
                     setupWait.retry(connection, message, () -> serve(connection, message, compression));
             if (later != null) {
@@ -129,7 +128,6 @@ final class RequestAcceptor implements ServerCallHandler<Envelope, OutboundEnvel
             counters.unregistered.increment();
             return now(Answers.unregistered());
         }
-        connection.proxyEvidence().sentRequest = true;
         return serve(connection, message, compression, row);
     }
 

@@ -29,7 +29,7 @@ final class SetupWait {
     <T> @Nullable CompletionStage<T> retry(
             Connection connection, Envelope message, Supplier<CompletionStage<T>> again) {
         // A transport that gRPC has reopened by itself begins without a server check, and gets no setup.
-        boolean due = connection.proxyEvidence().sentServerCheck && connection.state() == Connection.State.PENDING;
+        boolean due = connection.sentServerCheck() && connection.state() == Connection.State.PENDING;
         CompletableFuture<Boolean> wait = connection.setupWait();
         int size = BYTES_PER_CALL + message.array().length;
         if (!due || wait.isDone() || !bytes.tryAcquire(size)) {

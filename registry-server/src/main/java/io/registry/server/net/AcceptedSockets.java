@@ -35,7 +35,6 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
     private final ConcurrentMap<Ends, Channel> open = new ConcurrentHashMap<>();
     private final ConcurrentMap<EventLoop, TransportThread> threads = new ConcurrentHashMap<>();
     private final EventLoops loops = new EventLoops();
-    private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private final int max;
     private final Runnable refused;
     private final @Nullable PortTls tls;
@@ -136,7 +135,7 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
         if (tls != null) {
             channel.pipeline().addFirst(new OptionalTlsHandler(tls, firstByteTimeout));
         }
-        channel.pipeline().addFirst(new ReadErrorHandler(), new WriteCounter(), new FirstBytesHandler());
+        channel.pipeline().addFirst(new ReadErrorHandler(), new WriteCounter());
         return true;
     }
 
@@ -163,18 +162,6 @@ public final class AcceptedSockets implements ChannelFactory<ServerChannel>, Soc
                 bytes += buffer.readableBytes();
             }
             context.write(message, promise);
-        }
-    }
-
-    private final class FirstBytesHandler extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            if (message instanceof ByteBuf bytes) {
-                Channel channel = context.channel();
-                proxyHeaders.inspect(bytes.nioBuffer(), channel.localAddress(), channel.remoteAddress());
-            }
-            context.pipeline().remove(this);
-            context.fireChannelRead(message);
         }
     }
 

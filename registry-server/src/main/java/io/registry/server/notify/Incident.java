@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What is remembered of a problem until its end has been sent. It is stored, so the names here are fixed.
  *
  * @param names the namespace, group and name of a service; for any other problem, its subject
- * @param application the Dubbo application that has provided the service, if that is known; 1.4.0 drops it
- * @param eased how often a limit has had room again after it was full; null for never, and 1.5.0 drops it
+ * @param application the Dubbo application that has provided the service, if that is known
+ * @param eased how often a limit has had room again after it was full; null for never
  */
 record Incident(
         String kind,

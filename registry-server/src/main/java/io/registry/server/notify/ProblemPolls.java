@@ -5,7 +5,6 @@ import io.registry.api.model.ServiceKey;
 import io.registry.server.core.event.Failures;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
-import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.service.ServiceView;
 import io.registry.server.diagnostics.ClusterProblems;
 import io.registry.server.diagnostics.OutageProblems;
@@ -120,8 +119,6 @@ final class ProblemPolls {
                 .forEach(problem -> found.add(Incident.Finding.of(problem)));
         if (config.anyWants(Target.Events.SERVICES)) {
             sources.outages().current().values().stream()
-                    // A member of an earlier version reports these too.
-                    .filter(outage -> !Dubbo.isConsumerRecord(outage.service()))
                     .forEach(outage -> found.add(Incident.Finding.of(
                             OutageProblems.of(outage),
                             outage.service(),

@@ -111,11 +111,6 @@ final class GrpcPort implements LinkPort {
     }
 
     @Override
-    public int number() {
-        return server == null ? 0 : server.getPort();
-    }
-
-    @Override
     public OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener) {
         GrpcOutgoingLink link = new GrpcOutgoingLink(
                 address,

@@ -24,9 +24,6 @@ public interface LinkPort {
     /** Starts accepting links. */
     void listen(Acceptor acceptor) throws IOException;
 
-    /** Returns the bound port; 0 if the transport has no port of its own. */
-    int number();
-
     /** Opens a link. Only the listener learns the outcome, and not before this method returns. */
     OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener);
 

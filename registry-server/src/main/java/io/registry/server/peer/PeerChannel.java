@@ -115,12 +115,6 @@ public final class PeerChannel implements DistroTransport<ServiceKey, ClientData
         started.thread().execute(started::update);
     }
 
-    /** Returns the bound port; 0 if the transport has no port of its own. */
-    public int port() {
-        Running now = running;
-        return now == null ? 0 : now.context.links().number();
-    }
-
     /** Counts connections rejected by authentication or by a limit. */
     public LongAdder refusals() {
         return refusals;

@@ -4,7 +4,6 @@ import io.registry.distro.port.Cancellable;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.persistent.Staleness;
-import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.time.Duration;
@@ -247,12 +246,7 @@ final class CatchUp {
             }
             return committed;
         }
-        try {
-            return group.commitIndex(leader, exact);
-        } catch (RaftPortClient.Refused e) {
-            // An older member lacks the request, and reports its index in any role.
-            return OptionalLong.of(group.hello(leader).committed());
-        }
+        return group.commitIndex(leader, exact);
     }
 
     /** Asks the other members whether one leads. Beside the rounds, which a member that hangs must not hold up. */

@@ -54,7 +54,7 @@ final class ClusterIdentity {
                 membership.identify(stored);
             }
             String id = membership.clusterId().isEmpty() ? candidate : membership.clusterId();
-            // An older member may also have restored the id of another cluster from a backup.
+            // A stored log may also have another cluster's id, from a restored backup.
             if (leads && !id.equals(stored)) {
                 // Never forwarded: the next leader decides anew. The next check sees the outcome.
                 var unused = member.submit(CommandCodec.encode(commit(id)));

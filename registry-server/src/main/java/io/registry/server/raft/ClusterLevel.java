@@ -58,7 +58,7 @@ final class ClusterLevel {
         return level <= committed();
     }
 
-    /** Commits the first level, unless the log has reached the baseline. */
+    /** Commits the first level, unless the log is at the baseline. Fails with {@code ILLEGAL_STATE} if a member is below that. */
     CompletionStage<@Nullable Void> initialize() {
         return allows(FeatureLevel.BASELINE)
                 ? done()
@@ -78,10 +78,8 @@ final class ClusterLevel {
                     .map(RaftPortMessages.Status::featureLevel)
                     .orElse(level);
             if (supported < FeatureLevel.BASELINE) {
-                throw new RegistryException(
-                        ErrorCode.NOT_READY,
-                        "member " + member.http() + " supports feature level " + supported + " (expected: at least "
-                                + FeatureLevel.BASELINE + "; upgrade all members to 1.7.0 first)");
+                throw GroupChanges.illegal("member " + member.http() + " supports feature level " + supported
+                        + " (expected: at least " + FeatureLevel.BASELINE + "; upgrade all members to 1.7.0 first)");
             }
             level = Math.min(level, supported);
         }

@@ -145,7 +145,8 @@ final class GroupChanges {
         int committed = featureLevel.getAsInt();
         if (supported < committed) {
             throw illegal("address: " + node.http() + ", a server of feature level " + supported
-                    + " (expected: at least the cluster's, " + committed + "; upgrade it)");
+                    + " (expected: at least the cluster's, " + committed
+                    + "; upgrade it to the version of the others)");
         }
     }
 

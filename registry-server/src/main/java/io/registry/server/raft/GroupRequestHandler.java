@@ -39,9 +39,6 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
     /** The timeout for a whole batch of entries; the caller does not wait longer. */
     private static final int PROPOSE_MILLIS = 3_000;
 
-    /** Servers that support a higher level introduce themselves. */
-    private static final int LAST_ANONYMOUS_LEVEL = 4;
-
     private final ClusterMember self;
     private final Group group;
     private final GroupMembership membership;
@@ -122,21 +119,6 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
                         List.of(changes.outcome(open, kind, new String(request, StandardCharsets.UTF_8))));
             default -> throw new IOException("request type: " + kind + " (expected: one that this member knows)");
         };
-    }
-
-    /**
-     * Once the upgrade is finalized, an older caller may be a host that returned with the disk of an earlier cluster.
-     * The requests of Ratis name their addressee, and a node that asks to join is called back.
-     */
-    @Override
-    public void checkAnonymous(int kind) throws IOException {
-        boolean needsMember = kind == RaftPortMessages.COMMIT_INDEX
-                || kind == RaftPortMessages.PROPOSE
-                || kind == RaftPortMessages.ADD
-                || kind == RaftPortMessages.REMOVE;
-        if (needsMember && FeatureLevel.of(admission.store().state()) > LAST_ANONYMOUS_LEVEL) {
-            throw new IOException("caller: a server without cluster ids (expected: the version of this cluster)");
-        }
     }
 
     /** Ratis would answer for whichever member had this address before, and its log would follow that member's leader. */

@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
+import io.registry.server.core.event.Failures;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.ClusterMember;
@@ -432,10 +433,13 @@ public final class RaftLog implements PersistentLog {
         completeStart();
     }
 
-    /** Completes the start in any case: reads need no level, and the next write tries again. */
+    /** Only a member below the baseline fails the start: reads need no level, and the next write tries again. */
     private void initializeLevel() {
         var unused = levels.initialize().whenComplete((done, failure) -> {
             if (failure != null) {
+                if (Failures.cause(failure) instanceof RegistryException e && e.code() == ErrorCode.ILLEGAL_STATE) {
+                    ready.completeExceptionally(e);
+                }
                 LOG.debug("the feature level was not stored, retrying", failure);
             }
             completeStart();

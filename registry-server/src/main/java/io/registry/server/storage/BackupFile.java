@@ -86,7 +86,7 @@ public record BackupFile(
         stream.flush();
     }
 
-    /** The previous release must read a backup until the upgrade is finalized. */
+    /** 1.7.0 must read a backup until the upgrade is finalized. This condition goes in 2.1.0. */
     private static PersistentState saved(PersistentState state) {
         Map<String, VerifyingKey> halves = new HashMap<>();
         if (FeatureLevel.of(state) >= FeatureLevel.VERSION_2_0) {

@@ -22,8 +22,7 @@ import java.util.UUID;
  * Both are stored in the data directory, which is locked while the node runs, in one file with the {@link LogMark}.
  *
  * <p>The other members refuse a generation below one that they have seen, so it follows the clock: a count would go back
- * with a reverted disk. Only the first start after an upgrade just counts on, so that the earlier release is still accepted
- * if the disk is put back then.
+ * with a reverted disk. Only a start on a file without a count of starts just counts on.
  *
  * <p>A copy of the directory would duplicate the id. Copies are detected by the inode of the lock file, on file systems
  * that have inodes. A clone of the disk keeps the inode, and is {@linkplain #markAsClone marked} once its original has
@@ -155,7 +154,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         }
     }
 
-    /** An earlier release counts its starts in the generation, and drops the count of this one. */
+    /** A stored file without this count has counted its starts in the generation. */
     private static long starts(Path file, Properties properties) throws IOException {
         long generation = number(file, properties, INCARNATION).orElse(0);
         return number(file, properties, STARTS).orElse(generation > STARTS_MAX ? 1 : generation);

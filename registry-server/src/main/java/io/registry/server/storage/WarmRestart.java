@@ -44,7 +44,7 @@ public final class WarmRestart implements Consumer<RegistryEvent> {
 
     /**
      * Three longs: when the snapshot was written, when it was last found to be current, and {@link
-     * DistroProtocol#savedMillis} at that time. Older versions neither write nor read the third.
+     * DistroProtocol#savedMillis} at that time. A stored file may lack the third.
      */
     private static final String RENEWAL = "ephemeral.snapshot.renewed";
 

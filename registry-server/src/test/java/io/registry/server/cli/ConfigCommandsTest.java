@@ -297,21 +297,16 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void aServerWithoutGrayReleasesCausesNoWarning() throws IOException {
+    void aServerThatLacksACallIsToBeUpgraded() throws IOException {
         try (Stub old = new Stub(exchange -> {
-            if (exchange.getRequestURI().getPath().matches(".*/config/(gray.*|check)")) {
+            if (exchange.getRequestURI().getPath().matches(".*/config/gray.*")) {
                 RecordedNacos.send(exchange, 501, "not supported");
             } else {
                 Stub.forward(exchange, side, body -> body);
             }
         })) {
             Shell there = shell.with(ServerOptions.SERVER, old.address());
-            file("G/a", "applied");
-            assertThat(there.run("config put G/a --text=put").is(0).err()).isEmpty();
-            assertThat(there.run("config apply", folder).is(0).err())
-                    .isEqualTo(comparing() + "the server is too old to check the changes beforehand\n");
-            assertThat(there.ok("config get G/a")).isEqualTo("applied");
-            assertThat(there.run("config delete G/a").is(0).err()).isEmpty();
+            assertThat(there.run("config gray list").err()).contains("501", "upgrade the servers first");
         }
     }
 

@@ -23,8 +23,8 @@ class StatusCommandTest {
     }
 
     @Test
-    void aServerWithoutBackupsAndTlsOrOfAnOlderVersionGetsNoLine() throws IOException {
-        assertThat(linesFor("{'address':'a','figures':{'version':'1.5.0'}}")).isEmpty();
+    void aServerWithoutBackupsAndTlsGetsNoLine() throws IOException {
+        assertThat(linesFor("{'address':'a','figures':{'version':'1.7.0'}}")).isEmpty();
     }
 
     @Test

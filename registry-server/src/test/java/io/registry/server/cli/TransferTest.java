@@ -766,7 +766,7 @@ class TransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GET, 404, is too old for them", "PUT, 503, needs feature level 6"})
+    @CsvSource({"GET, 403, only the administrator", "PUT, 503, no leader"})
     void anImportWorksWithoutStoredMarksAndALaterOneAddsThem(String method, int status, String reason)
             throws IOException {
         String namespace = there.newNamespace();
@@ -774,7 +774,7 @@ class TransferTest {
         try (Stub older = new Stub(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith(MARKS)
                     && exchange.getRequestMethod().equals(method)) {
-                RecordedNacos.send(exchange, status, "needs feature level 6");
+                RecordedNacos.send(exchange, status, "no leader");
             } else {
                 Stub.forward(exchange, here, body -> body);
             }
@@ -1087,25 +1087,6 @@ class TransferTest {
                             .ends(1))
                     .contains("would create entry " + namespace + "/G/a", "note: this user may not write")
                     .contains("would create gray release of " + namespace + "/G/a beta")
-                    .doesNotContain("not taken: ");
-        }
-    }
-
-    @Test
-    void aTargetThatIsTooOldToCheckGetsThePlanOfADryRun() throws IOException {
-        String namespace = there.newNamespace();
-        there.publish(namespace, "a", "text");
-
-        try (Stub older = new Stub(exchange -> {
-            if (exchange.getRequestURI().getPath().endsWith("/config/check")) {
-                RecordedNacos.send(exchange, 501, "this call of the configuration is not offered here");
-            } else {
-                Stub.forward(exchange, here, body -> body);
-            }
-        })) {
-            assertThat(importing(there.address(), older.address(), namespace, "--dry-run")
-                            .ends(1))
-                    .contains("would create entry " + namespace + "/G/a", "note: the target is too old to check")
                     .doesNotContain("not taken: ");
         }
     }

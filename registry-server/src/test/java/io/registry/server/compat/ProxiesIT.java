@@ -209,15 +209,6 @@ class ProxiesIT {
                 .data();
     }
 
-    @Test
-    void theLogNamesHaproxysProxyHeader() throws IOException {
-        String config =
-                manual("haproxy").replace("mode http", "mode http\n default-server check-send-proxy send-proxy-v2");
-        proxies.add(ReverseProxy.haproxy(directory, port, config));
-
-        Await.until("the warning", PATIENCE, () -> server.log().contains("PROXY protocol header"));
-    }
-
     /** The inner nginx takes away the header that turns buffering off. */
     @Test
     void theConsoleWorksBehindTwoBareProxiesWithAPrefixAndALogin() throws IOException {

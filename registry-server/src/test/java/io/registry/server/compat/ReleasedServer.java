@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** An earlier version of the server, built from the git history once and kept in {@code target}. */
+/** A release of the server, built from the git history once and kept in {@code target}. */
 public final class ReleasedServer {
 
     private static final String SCRIPT = "registry-server/target/bin/registry";

@@ -108,7 +108,7 @@ class SharedAddressTest {
     }
 
     @Test
-    void onlyAFurtherReplicaHasAClientIdThatOlderMembersDoNotKnow() {
+    void onlyAFurtherReplicaHasAClientIdWithASuffix() {
         eureka.register(replica("a"));
         ClientId first = HeartbeatIds.of(ORDERS, "web", 80);
         assertThat(core.services.publishers(ORDERS)).containsOnlyKeys(first);

@@ -42,10 +42,6 @@ final class HistoryWriter {
         write(members, "POST", entry.with("content", text));
     }
 
-    void delete(List<String> members, Entry entry) {
-        write(members, "DELETE", entry.with());
-    }
-
     /** Returns the ids of the versions that a member has of each entry written so far. */
     Map<Entry, List<String>> versions(String member) {
         Map<Entry, List<String>> ids = new LinkedHashMap<>();

@@ -2,10 +2,19 @@ package io.registry.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.distro.model.NodeId;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.compat.ReleasedServer;
+import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.persistent.CommandCodec;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.fault.NodeCalls.Answer;
+import io.registry.server.net.MemberHosts;
+import io.registry.server.net.PeerSecret;
+import io.registry.server.raft.port.ForeignNodes;
+import io.registry.server.raft.port.KnownMembers;
+import io.registry.server.raft.port.RaftPortClient;
+import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
@@ -14,6 +23,8 @@ import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.network.LoopbackNetwork;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,18 +34,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three members of a release are upgraded one after another, all downgraded, upgraded again and finalized, under
- * {@link Writers} and {@link WatchedLists}, and with a {@link FullHistory}. At each stage, all members take writes of every
- * kind that the release knows. Nothing acknowledged is lost, no login ends, no list is short, the members agree on the versions, and the
- * level stays until the end, although a member is emptied.
- *
- * <p>{@code -Dtests.upgrade.from} names the releases, such as {@code 1.3.0,1.4.0}. They are built into
- * {@code target/foreign}.
+ * Three members of the last release, in a cluster below the baseline level, are upgraded one after another, all downgraded,
+ * upgraded again and finalized, under {@link Writers} and {@link WatchedLists}, and with a {@link FullHistory}. At each
+ * stage, all members take writes of every kind. Nothing acknowledged is lost, no login ends, no list is short, and the
+ * members agree on the versions. The first upgrade raises the level to the baseline, where it stays until the end, although
+ * a member is emptied.
  */
 @Tag("restarts")
 @Tag("long")
@@ -49,21 +57,15 @@ class RollingUpgradeIT {
     private static final String PASSWORD = "a password from before the upgrade";
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
+    /** The lowest level with every kind of write. Its history has other rules than the baseline's. */
+    private static final int UNFINALIZED = 11;
+
     private final NodeCalls calls = new NodeCalls();
     private final List<String> logins = new ArrayList<>();
 
-    /** The last release, and the last one that raises the feature level by itself. */
-    static Stream<ReleasedVersion> releases() {
-        String usual = ReleasedVersion.latest() + "," + ReleasedVersion.V1_0_0_SECOND;
-        return Stream.of(System.getProperty("tests.upgrade.from", usual).split(",", -1))
-                .map(ReleasedVersion::of);
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void nothingIsLostAndNoListIsShort(ReleasedVersion release, @TempDir Path directory)
-            throws IOException, InterruptedException {
-        Path released = ReleasedServer.startScript(release);
+    @Test
+    void nothingIsLostAndNoListIsShort(@TempDir Path directory) throws IOException, InterruptedException {
+        Path released = ReleasedServer.startScript(ReleasedVersion.latest());
         List<TestServer> upgraded = new ArrayList<>();
         try (TestCluster cluster = TestCluster.forkOn(
                 new LoopbackNetwork(Ports::free),
@@ -79,8 +81,8 @@ class RollingUpgradeIT {
                     LightClient provider = new LightClient(members, 1, (service, addresses) -> {});
                     Writers writers = new Writers(1, members)) {
                 List<TestServer> old = List.copyOf(cluster.nodes());
-                int level = FeatureLevel.BASELINE;
                 writers.awaitWrite(members.get(0));
+                commitLevel(UNFINALIZED, cluster.leader());
                 // The account comes first, because a member may refuse it while it hashes the passwords of the writers.
                 drainAndCreateAccount(members.get(0));
                 FullHistory history = new FullHistory(members);
@@ -89,6 +91,8 @@ class RollingUpgradeIT {
                 writers.awaitAllKinds();
                 provider.publish(SERVICE, Set.of(SERVING, DRAINED_IP + ":8080"));
                 assertDrainAndAccount(members, writers);
+                history.evictAndCompare();
+                assertLevel(UNFINALIZED, members);
 
                 BiConsumer<String, TestServer> roll = (step, successor) -> {
                     TestServer running = cluster.node(members.indexOf(successor.address()));
@@ -104,13 +108,13 @@ class RollingUpgradeIT {
                     assertDrainAndAccount(members, writers);
                     assertLoginsHold(cluster);
                     history.evictAndCompare();
-                    assertLevel(level, members);
+                    assertLevel(FeatureLevel.BASELINE, members);
                     System.out.println(step + " of " + running.address() + ": " + writers.summary());
                 };
 
                 roll.accept("upgrade", upgraded.get(0));
                 Answer early = calls.exchange(members.get(0), SETTLED, "POST", FINALIZE);
-                assertThat(early.status()).as(early.body()).isEqualTo(level < FeatureLevel.SUPPORTED ? 409 : 200);
+                assertThat(early.status()).as(early.body()).isEqualTo(409);
                 awaitListeners(members);
                 upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
                 roll.accept(EMPTYING, upgraded.get(0));
@@ -136,7 +140,6 @@ class RollingUpgradeIT {
                     cluster.node(0).stop();
                     cluster.node(0).restart();
                 });
-                writers.leaveOut(Set.of());
                 writers.awaitAllKinds();
                 assertDrainAndAccount(members, writers);
                 assertLoginsHold(cluster);
@@ -154,6 +157,23 @@ class RollingUpgradeIT {
                 assertThat(writers.violations()).isEmpty();
                 lists.assertComplete();
             }
+        }
+    }
+
+    /** Stands for a cluster whose earlier upgrades were never finalized. No route sets the level, so this acts as a member. */
+    private static void commitLevel(int level, TestServer leader) throws IOException {
+        ClusterMember self = new ClusterMember(new NodeId("test"), "127.0.0.1:1", "127.0.0.1:1", "127.0.0.1:1");
+        try (RaftPortClient client = new RaftPortClient(
+                new InetSocketAddress(leader.host(), leader.port() - 1_000),
+                new MemberHosts(Runnable::run, InetAddress::getByName),
+                new PeerSecret("registry", "a secret of the tests"),
+                null,
+                new ForeignNodes(self, () -> KnownMembers.NOTHING, System::nanoTime))) {
+            byte[] entries = RaftPortMessages.encodeEntries(List.of(CommandCodec.encode(FeatureLevel.commit(level))));
+            assertThat(RaftPortMessages.outcomes(
+                            client.callOnce(RaftPortMessages.PROPOSE, () -> entries, (int) SETTLED.toMillis())))
+                    .extracting(RaftPortMessages.Outcome::code)
+                    .containsExactly("");
         }
     }
 

@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -71,7 +70,7 @@ public final class Writers implements AutoCloseable {
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger markers = new AtomicInteger();
     private volatile List<String> members;
-    private volatile List<Stored> kinds = List.of(Stored.values());
+    private final List<Stored> kinds = List.of(Stored.values());
     private volatile boolean closed;
 
     /** @param members their addresses */
@@ -96,13 +95,6 @@ public final class Writers implements AutoCloseable {
     /** Sends further writes to these addresses. */
     public void use(List<String> addresses) {
         members = List.copyOf(addresses);
-    }
-
-    /** From now on writes all kinds but these. */
-    void leaveOut(Set<Stored> unknown) {
-        kinds = Stream.of(Stored.values())
-                .filter(kind -> !unknown.contains(kind))
-                .toList();
     }
 
     /** Returns the time that histories are recorded in. */

@@ -88,7 +88,7 @@ class ChartInstallIT {
     @Test
     void upgradesTheReleasedChartWithItsValuesAndRollsBack() {
         Terminal.Result archive = host.attempt("git -C '" + Docker.REPOSITORY
-                + "' archive --prefix=released/ " + ReleasedVersion.V1_0_0_FIRST.commit()
+                + "' archive --prefix=released/ " + ReleasedVersion.latest().commit()
                 + " docker/chart docs/alerts.yml >released.tar");
         assumeTrue(archive.status() == 0, archive.errors());
         host.write(
@@ -96,14 +96,13 @@ class ChartInstallIT {
                 "{replicas: 5, volumes: [{name: tmp, emptyDir: {}}], volumeMounts: [{name: tmp, mountPath: /tmp}]}");
         host.run("tar -xf released.tar; helm install old released/docker/chart -f old.yaml");
         String password = namespace.secret("old", "admin-password");
-        ready("old-0", "old-1", "old-4");
+        String keys = namespace.secret("old", "token-keys");
 
-        assertRefused("old --set replicas=3", "old-4 is of an earlier chart");
         assertThat(host.run("helm upgrade old docker/chart --reuse-values 2>&1"))
                 .doesNotContain("PodSecurity");
 
         assertThat(namespace.secret("old", "admin-password")).isEqualTo(password);
-        assertThat(namespace.get("secret/old").required("data").propertyNames()).doesNotContain("token-keys");
+        assertThat(namespace.secret("old", "token-keys")).isEqualTo(keys);
         host.run("helm rollback old");
     }
 

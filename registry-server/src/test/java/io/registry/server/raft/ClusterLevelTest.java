@@ -3,16 +3,11 @@ package io.registry.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.model.config.HistoryRules;
-import io.registry.server.core.model.config.WriteContext;
+import io.registry.server.core.model.account.VerifyingKey;
 import io.registry.server.core.model.naming.Drain;
 import io.registry.server.core.model.naming.InstanceOverride;
-import io.registry.server.core.model.naming.Namespace;
 import io.registry.server.core.persistent.AccountCommand;
-import io.registry.server.core.persistent.AdminCommand;
 import io.registry.server.core.persistent.CommandResult;
-import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.core.persistent.PersistentCommand;
 import io.registry.server.core.persistent.TrafficCommand;
@@ -24,7 +19,6 @@ import io.registry.server.raft.port.Refusal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +32,7 @@ class ClusterLevelTest {
     private static final PersistentCommand DRAIN = new TrafficCommand.PutDrain(
             new Drain("d", List.of(new Drain.Address("127.0.0.8", 80)), InstanceOverride.NEVER));
 
-    private static final PersistentCommand ROLE = new AccountCommand.DefineRole("apps");
+    private static final PersistentCommand LATEST = new AccountCommand.AcceptKey(new VerifyingKey("id", "key", 1, 2));
 
     @TempDir
     Path directory;
@@ -74,34 +68,49 @@ class ClusterLevelTest {
             old.wipe();
             assertThatThrownBy(() -> finalizeUpgrade(leader))
                     .hasMessageContaining("member " + old.member.http() + " does not answer");
-            try (RaftPortServer port = olderServer(old, KnownMembers.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, FeatureLevel.BASELINE, KnownMembers.NOTHING)) {
                 port.open(old.listen());
                 assertThatThrownBy(() -> finalizeUpgrade(leader))
-                        .hasMessageContaining("member " + old.member.http() + " supports feature level 1,");
+                        .hasMessageContaining("member " + old.member.http() + " supports feature level 13,");
             }
 
             old.launch();
             old.awaitStarted();
             old.fixture().insist(DRAIN);
-            ConfigKey key = new ConfigKey("", "g", "a");
-            Map.of(
-                            new AdminCommand.CreateNamespace(new Namespace("a", "a", "")),
-                            2,
-                            LogFixture.text("large", 1 << 20, 1),
-                            3,
-                            new ConfigCommand.PurgeHistory(key, 1),
-                            7,
-                            new ConfigCommand.DeleteConfig(
-                                    key, new WriteContext("", "", 1, 1, 1, 1, HistoryRules.LEVEL_3, "why")),
-                            7,
-                            ROLE,
-                            8)
-                    .forEach((command, level) -> assertThatThrownBy(
-                                    () -> old.fixture().propose(command))
-                            .hasMessageContainingAll("needs feature level " + level, "registry upgrade finalize"));
+            assertThatThrownBy(() -> old.fixture().propose(LATEST))
+                    .hasMessageContainingAll("needs feature level 14", "registry upgrade finalize");
 
             assertThat(finalizeUpgrade(nodes.get(1).fixture())).isEqualTo(FeatureLevel.SUPPORTED);
-            assertThat(old.fixture().propose(ROLE)).isEqualTo(CommandResult.DONE);
+            assertThat(old.fixture().propose(LATEST)).isEqualTo(CommandResult.DONE);
+        }
+    }
+
+    @Test
+    void aLowerLevelRisesToTheBaselineUnlessAMemberIsBelowIt() throws IOException {
+        try (GroupFixture group = new GroupFixture(directory, 3, 0)) {
+            List<Node> nodes = group.start();
+            Node old = nodes.get(2);
+            old.stop();
+            try (RaftPortServer port = olderServer(old, 12, KnownMembers.NOTHING)) {
+                port.open(old.listen());
+                nodes.get(0).fixture().insist(FeatureLevel.commit(11));
+                nodes.get(1).stop();
+                nodes.get(1).launch();
+
+                String refusal = "member " + old.member.http() + " supports feature level 12";
+                assertThat(nodes.get(1).fixture().started)
+                        .failsWithin(GroupFixture.SOON)
+                        .withThrowableThat()
+                        .withMessageContainingAll(refusal, "upgrade all members to 1.7.0 first");
+                assertThatThrownBy(() -> nodes.get(0).fixture().propose(DRAIN)).hasMessageContaining(refusal);
+                assertThat(nodes.get(0).log().featureLevel()).isEqualTo(11);
+            }
+            old.launch();
+            old.awaitStarted();
+
+            old.fixture().insist(DRAIN);
+
+            assertThat(old.log().featureLevel()).isEqualTo(FeatureLevel.BASELINE);
         }
     }
 
@@ -111,13 +120,13 @@ class ClusterLevelTest {
             List<Node> nodes = group.start();
             Node old = nodes.get(2);
             old.stop();
-            try (RaftPortServer port = olderServer(old, KnownMembers.NOTHING)) {
+            try (RaftPortServer port = olderServer(old, FeatureLevel.BASELINE, KnownMembers.NOTHING)) {
                 port.open(old.listen());
                 nodes.get(1).stop();
                 nodes.get(1).launch();
                 nodes.get(1).awaitStarted();
 
-                nodes.get(1).fixture().insist(ROLE);
+                nodes.get(1).fixture().insist(LATEST);
                 assertThat(nodes.get(1).log().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
             }
         }
@@ -128,11 +137,12 @@ class ClusterLevelTest {
         try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             Node only = group.start().get(0);
             Node old = group.add();
-            try (RaftPortServer port = olderServer(old, new KnownMembers(0, List.of(only.member), false))) {
+            try (RaftPortServer port =
+                    olderServer(old, FeatureLevel.BASELINE, new KnownMembers(0, List.of(only.member), false))) {
                 port.open(old.listen());
 
                 assertThatThrownBy(() -> only.log().changes().add(old.member.http()))
-                        .hasMessageContaining("a server of feature level 1 (expected: at least the cluster's, "
+                        .hasMessageContaining("a server of feature level 13 (expected: at least the cluster's, "
                                 + FeatureLevel.SUPPORTED);
             }
         }
@@ -142,8 +152,8 @@ class ClusterLevelTest {
         return member.log.finalizeUpgrade().toCompletableFuture().join();
     }
 
-    /** Knows the requests of the release before feature levels, and stores nothing. */
-    private RaftPortServer olderServer(Node node, KnownMembers known) throws IOException {
+    /** Supports a level, and stores nothing. */
+    private RaftPortServer olderServer(Node node, int level, KnownMembers known) throws IOException {
         return new RaftPortServer(
                 GroupFixture.SECRET,
                 null,
@@ -151,6 +161,9 @@ class ClusterLevelTest {
                 (kind, request) -> switch (kind) {
                     case RaftPortMessages.HELLO ->
                         RaftPortMessages.encode(new RaftPortMessages.Hello(node.member, known, 0, List.of()));
+                    case RaftPortMessages.STATUS ->
+                        RaftPortMessages.encode(
+                                new RaftPortMessages.Status(level, true, Long.MAX_VALUE, false, List.of()));
                     case RaftPortMessages.COMMIT_INDEX ->
                         RaftPortMessages.encodeOutcomes(List.of(RaftPortMessages.Outcome.refused(Refusal.noLeader())));
                     default -> throw new IOException("request type: " + kind);

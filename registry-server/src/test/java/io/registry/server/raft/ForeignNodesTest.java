@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.HostPort;
-import io.registry.server.core.persistent.FeatureLevel;
 import io.registry.server.net.MemberHosts;
 import io.registry.server.raft.port.ForeignNodes;
 import io.registry.server.raft.port.Introduction;
@@ -17,7 +16,6 @@ import io.registry.server.raft.port.RaftPortClients;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortServer;
 import io.registry.server.raft.port.RaftPortSocket;
-import io.registry.server.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -123,37 +121,30 @@ class ForeignNodesTest {
         }
     }
 
-    @ParameterizedTest(name = "it shares a member: {0}")
-    @ValueSource(booleans = {true, false})
-    void anOlderCalleeIsRecognizedByItsMembers(boolean shares) throws IOException {
+    @Test
+    void aCalleeThatKnowsNoIntroductionIsRefused() throws IOException {
         callerKnows.set(new KnownMembers(0, List.of(a, c), false, "one"));
         try (ServerSocket port = new ServerSocket();
                 RaftPortClient client = new RaftPortClient(address(b), GroupFixture.HOSTS, SECRET, null, caller)) {
             port.bind(address(b));
-            var unused = threads.submit(() -> serveAsOlder(port, shares ? List.of(b, c) : List.of(b)));
+            var unused = threads.submit(() -> refuseIntroduction(port));
 
-            if (shares) {
-                client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS);
-                assertThat(handled).endsWith(RaftPortMessages.STATUS);
-            } else {
-                assertThatThrownBy(() -> client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS))
-                        .isInstanceOf(RaftPortClient.ForeignNode.class);
-                assertThat(handled).doesNotContain(RaftPortMessages.STATUS);
-            }
+            assertThatThrownBy(() -> client.call(RaftPortMessages.STATUS, new byte[0], PATIENCE_MILLIS))
+                    .isInstanceOf(RaftPortClient.Unreached.class);
+            assertThat(client.refusal()).contains("upgrade all members to 1.7.0 first");
         }
     }
 
     @Test
-    void anOlderCallerGetsNoCommitIndexOnceAllMembersAreUpgraded(@TempDir Path directory) throws IOException {
+    void aCallerWithoutAnIntroductionIsRefused(@TempDir Path directory) throws IOException {
         try (GroupFixture group = new GroupFixture(directory, 1, 0)) {
             GroupFixture.Node member = group.start().get(0);
-            Await.until("upgraded", GroupFixture.SOON, () -> member.log().featureLevel() == FeatureLevel.SUPPORTED);
 
-            try (RaftPortSocket older = RaftPortSocket.connect(member.listen(), SECRET, null)) {
-                older.send(new RaftPortSocket.Frame(RaftPortMessages.COMMIT_INDEX, new byte[0]));
-                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(RaftPortServer.REFUSED);
-                older.send(new RaftPortSocket.Frame(RaftPortMessages.HELLO, RaftPortMessages.encode(a)));
-                assertThat(older.receive(PATIENCE_MILLIS).kind()).isEqualTo(RaftPortServer.ANSWERED);
+            try (RaftPortSocket caller = RaftPortSocket.connect(member.listen(), SECRET, null)) {
+                caller.send(new RaftPortSocket.Frame(RaftPortMessages.COMMIT_INDEX, new byte[0]));
+                RaftPortSocket.Frame response = caller.receive(PATIENCE_MILLIS);
+                assertThat(response.kind()).isEqualTo(RaftPortServer.REFUSED);
+                assertThat(response.content()).asString().contains("upgrade all members to 1.7.0 first");
             }
         }
     }
@@ -170,20 +161,11 @@ class ForeignNodesTest {
         assertThat(caller.holdMajority()).isTrue();
     }
 
-    /** Serves one connection, like a member from before introductions. */
-    private void serveAsOlder(ServerSocket port, List<ClusterMember> members) {
-        byte[] hello = RaftPortMessages.encode(
-                new RaftPortMessages.Hello(b, new KnownMembers(0, members, false), 0, List.of()));
+    private static void refuseIntroduction(ServerSocket port) {
         try (Socket socket = port.accept()) {
             RaftPortSocket peer = RaftPortSocket.accept(socket, SECRET, null);
-            while (!socket.isClosed()) {
-                int kind = peer.receive(PATIENCE_MILLIS).kind();
-                handled.add(kind);
-                peer.send(
-                        kind == RaftPortMessages.INTRODUCE
-                                ? new RaftPortSocket.Frame(RaftPortServer.REFUSED, new byte[0])
-                                : new RaftPortSocket.Frame(RaftPortServer.ANSWERED, hello));
-            }
+            assertThat(peer.receive(PATIENCE_MILLIS).kind()).isEqualTo(RaftPortMessages.INTRODUCE);
+            peer.send(new RaftPortSocket.Frame(RaftPortServer.REFUSED, new byte[0]));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

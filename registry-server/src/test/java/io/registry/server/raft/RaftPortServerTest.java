@@ -314,6 +314,7 @@ class RaftPortServerTest {
         }
         deaf.open(address);
         try (RaftPortSocket socket = RaftPortSocket.connect(address, SECRET, null)) {
+            socket.send(new RaftPortSocket.Frame(RaftPortMessages.INTRODUCE, new byte[0]));
             byte[] question = new byte[RaftPortSocket.FRAME_BYTES_MAX];
             assertThatThrownBy(() -> {
                         for (int i = 0; i < 10; i++) {

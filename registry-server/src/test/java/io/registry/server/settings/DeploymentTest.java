@@ -263,8 +263,7 @@ class DeploymentTest {
                 .containsExactlyInAnyOrder(
                         "registry-server/target/registry-server.jar",
                         "registry-server/target/bin/registry",
-                        "docker/ready",
-                        "docker/resize");
+                        "docker/ready");
         assertThat(read("Dockerfile.dockerignore").lines())
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.concat(Stream.of("**"), copied.stream().map(path -> "!" + path))

@@ -9,8 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * record, and one of them would lose its instances.
  *
  * <p>Time, address and port can all repeat: a proxy may use one port for two members at once, and a clock can step back.
- * So the number counts this run's connections, from a random start of 64 bits. Ids of versions before 1.7.0 lack it.
- * Members of every version read the address between the first and the last underscore, and Nacos takes an id with
+ * So the number counts this run's connections, from a random start of 64 bits.
+ * Members read the address between the first and the last underscore, and Nacos takes an id with
  * {@code #} for that of an HTTP client.
  *
  * <p><b>Threading</b>: any thread.

@@ -11,8 +11,7 @@ import java.util.HexFormat;
  * registering an address in another cluster replaces the earlier registration.
  *
  * <p>Several of Eureka's instances may share an address. The first has the id of the address, and each further one an id
- * with a suffix to the port. An older member lists such a record, but takes it for no heartbeat instance, and so never
- * sends the calls of one instance to the record of another.
+ * with a suffix to the port.
  *
  * <p>Ids are parsed from the end, where separators are unambiguous: a service name contains no {@code @@}, and a group
  * or namespace no {@code #}. The address may contain any character.

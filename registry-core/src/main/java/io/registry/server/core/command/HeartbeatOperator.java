@@ -107,7 +107,7 @@ public final class HeartbeatOperator {
         return holder == null && instanceOf(further, service) == null ? first : further;
     }
 
-    /** Also withdraws a second record of the same instance, which a partition or an older member can leave. */
+    /** Also withdraws a second record of the same instance, which a partition can leave. */
     private ClientId soleClientOf(PeerCommand.OfInstance command) {
         ClientId client = clientOf(command);
         if (!command.eurekaId().isEmpty()) {

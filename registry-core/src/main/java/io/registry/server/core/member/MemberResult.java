@@ -36,11 +36,10 @@ public record MemberResult<R>(
         return (failure instanceof DecodeException ? "reply: " : "") + failure.getMessage();
     }
 
-    /** Returns whether the member does not know the call, usually because it runs an older version. */
+    /** Returns whether the member does not know the call: it lacks the feature, or awaits its upgrade. */
     public boolean isUnknownCall() {
-        if (failure instanceof RegistryException refusal) {
-            return refusal.code() == ErrorCode.UNSUPPORTED && Members.UNKNOWN_CALL.equals(refusal.getMessage());
-        }
-        return failure != null && OlderMemberBackoff.isUnknownCommand(failure);
+        return failure instanceof RegistryException refusal
+                && refusal.code() == ErrorCode.UNSUPPORTED
+                && Members.UNKNOWN_CALL.equals(refusal.getMessage());
     }
 }

@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +39,6 @@ public final class Members implements PeerCalls.Answers {
     private final Membership membership;
     private final PeerCalls peers;
     private final Function<NodeId, CompletableFuture<Boolean>> isDown;
-    private final OlderMemberBackoff backoff;
     private final PeerCall.Json json;
     private final Executor workers;
     private final Map<String, Function<PeerCommand, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
@@ -50,18 +48,13 @@ public final class Members implements PeerCalls.Answers {
             Membership membership,
             PeerCalls peers,
             Function<NodeId, CompletableFuture<Boolean>> isDown,
-            LongSupplier monotonicMillis,
             PeerCall.Json json,
             Executor workers) {
         this.membership = membership;
         this.peers = peers;
         this.isDown = isDown;
-        this.backoff = new OlderMemberBackoff(monotonicMillis);
         this.json = json;
         this.workers = workers;
-        // Members without feature levels take any successful reply as a yes.
-        handleAsync(PeerCall.READS_CONFIG, probe -> CompletableFuture.completedFuture(0));
-        handleAsync(PeerCall.READS_DRAINS, probe -> CompletableFuture.completedFuture(0));
     }
 
     public Membership membership() {
@@ -165,7 +158,7 @@ public final class Members implements PeerCalls.Answers {
         return skipped.thenCompose(skip -> skip
                 ? CompletableFuture.failedFuture(
                         new PeerCallException(PeerCallException.Reason.UNREACHED, "no message from it arrives"))
-                : backoff.ask(member, command.getClass(), () -> peers.ask(member, bytes, deadline)));
+                : peers.ask(member, bytes, deadline));
     }
 
     @Override

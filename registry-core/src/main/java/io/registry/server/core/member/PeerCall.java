@@ -30,10 +30,6 @@ public final class PeerCall<Q, R> {
             numbered(PeerCommand.ListSubscriptions.class, PeerCommandCodec.SUBSCRIPTIONS_REPLY);
     public static final PeerCall<PeerCommand.Problems, List<Problem>> PROBLEMS =
             numbered(PeerCommand.Problems.class, PeerCommandCodec.PROBLEMS_REPLY);
-    static final PeerCall<PeerCommand.ReadsConfig, Integer> READS_CONFIG =
-            numbered(PeerCommand.ReadsConfig.class, PeerCommandCodec.COUNT_REPLY);
-    static final PeerCall<PeerCommand.ReadsDrains, Integer> READS_DRAINS =
-            numbered(PeerCommand.ReadsDrains.class, PeerCommandCodec.COUNT_REPLY);
 
     /** Maps requests and replies to JSON. A port, because the core uses no JSON library. */
     public interface Json {
@@ -62,7 +58,7 @@ public final class PeerCall<Q, R> {
 
     /**
      * Declares a call whose request and reply are records that travel as JSON. The name and the names of components are
-     * part of the protocol: add components, but never rename one. Those that an older member omits are null or zero.
+     * part of the protocol: add components, but never rename one. Those that a member of the previous release omits are null or zero.
      *
      * @param name unique in the server, such as {@code config.history}
      */

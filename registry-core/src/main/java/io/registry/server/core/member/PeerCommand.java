@@ -126,12 +126,6 @@ public sealed interface PeerCommand {
     /** Requests the member's current problems. */
     record Problems() implements PeerCommand {}
 
-    /** A member without feature levels asks whether this one can read configuration entries in the Raft log. */
-    record ReadsConfig() implements PeerCommand {}
-
-    /** A member without feature levels asks whether this one can read drains in the Raft log. */
-    record ReadsDrains() implements PeerCommand {}
-
     /** Makes a {@link PeerCall} by its name. The request, and the message of the reply, are JSON. */
     record Invoke(String name, String json) implements PeerCommand {}
 }

@@ -34,8 +34,7 @@ final class PeerCommandCodec {
     private static final int RESYNC = 8;
     private static final int LIST_SUBSCRIPTIONS = 9;
     private static final int PROBLEMS = 10;
-    private static final int READS_CONFIG = 11;
-    private static final int READS_DRAINS = 12;
+    // 11 and 12 were in use.
     private static final int INVOKE = 13;
 
     static final ReplyFormat<InstanceReply> INSTANCE_REPLY = new ReplyFormat<>(
@@ -139,10 +138,6 @@ final class PeerCommandCodec {
             out.setKind(LIST_SUBSCRIPTIONS).setListSubscriptions(toMessage(list));
         } else if (command instanceof PeerCommand.Problems) {
             out.setKind(PROBLEMS);
-        } else if (command instanceof PeerCommand.ReadsConfig) {
-            out.setKind(READS_CONFIG);
-        } else if (command instanceof PeerCommand.ReadsDrains) {
-            out.setKind(READS_DRAINS);
         } else if (command instanceof PeerCommand.Invoke invoke) {
             out.setKind(INVOKE).setFunction(invoke.name()).setArgument(invoke.json());
         } else {
@@ -176,10 +171,7 @@ final class PeerCommandCodec {
             case LIST_SUBSCRIPTIONS ->
                 fromMessage(required(in.hasListSubscriptions(), in.getListSubscriptions(), "a filter"));
             case PROBLEMS -> new PeerCommand.Problems();
-            case READS_CONFIG -> new PeerCommand.ReadsConfig();
-            case READS_DRAINS -> new PeerCommand.ReadsDrains();
             case INVOKE -> new PeerCommand.Invoke(in.getFunction(), in.getArgument());
-            // Newer members recognize an older one by the start of this message.
             default ->
                 throw new DecodeException(
                         "kind of command: " + in.getKind() + " (expected: one that this server knows)");
@@ -227,8 +219,7 @@ final class PeerCommandCodec {
     }
 
     private static Origin origin(ForwardProto.Command command) {
-        // Older versions send no origin.
-        return command.hasOrigin() ? fromMessage(command.getOrigin()) : Origin.of(Origin.Protocol.HTTP, "");
+        return fromMessage(command.getOrigin());
     }
 
     private static ForwardProto.Origin toMessage(Origin origin) {

@@ -95,7 +95,6 @@ public record Problem(
         OTHER_CLUSTER("other-cluster"),
         SERVICE_DOWN("service-down"),
         MEMBER_DOWN("member-down"),
-        MEMBER_OLDER("member-older"),
         MEMBERS_DIFFER("members-differ"),
         MEMBER_BEHIND("member-behind"),
         RECORDS_SET_ASIDE("records-set-aside"),

@@ -129,10 +129,6 @@ public enum Reason {
             Kind.MEMBER_DOWN,
             "{subject} did not report its problems: {cause}.",
             "Check that it is running, and that the cluster ports are open in both directions."),
-    OLDER(
-            Kind.MEMBER_OLDER,
-            "{subject} is too old to report its problems.",
-            "Upgrade it to the version of the others."),
     RECORDS_DIFFER(
             Kind.MEMBERS_DIFFER,
             "The ephemeral instances that {subject} owns differ on another member.",
@@ -151,7 +147,7 @@ public enum Reason {
     RECORDS_SET_ASIDE(
             Kind.RECORDS_SET_ASIDE,
             "{subject} cannot receive the records of {count} clients and serves their old instances.",
-            "Upgrade it, if it is older than the others; the log of the reporting member names the clients."),
+            "Upgrade it, if the others are upgraded; the log of the reporting member names the clients."),
     CLOCK_AHEAD(
             Kind.CLOCK,
             "The clock of {subject} is {seconds} s ahead of that of another member.",

@@ -34,7 +34,7 @@ public final class AdminStorage {
             .restoredBy((id, namespace) -> Stream.of(new PutNamespace(namespace)))
             .verifiedAs((id, namespace) -> "namespace " + id);
 
-    /** The backup of an older member may hold {@link ClusterSwitches} that it did not know. */
+    /** A stored backup may hold {@link ClusterSwitches}, which its writer took for ordinary ones. */
     public static final RecordKind<String, String> SWITCHES = RecordKind.encoded(
                     ContentCase.SWITCH,
                     in -> Map.entry(in.getSwitch().getKey(), in.getSwitch().getValue()),

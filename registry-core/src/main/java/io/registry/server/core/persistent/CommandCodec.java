@@ -14,7 +14,7 @@ import java.util.Map;
  * Encodes commands as Raft log entries, which members also forward to the leader.
  *
  * <p>An entry carries the schema version that its reader must support. Unknown commands and fields are always rejected,
- * so adding one needs a new version only to give older servers a clearer error.
+ * so adding one needs a new version only to give the previous release a clearer error.
  *
  * <p><b>Threading</b>: thread-safe.
  */

@@ -21,7 +21,6 @@ import io.registry.server.core.service.ServiceDelta;
 import io.registry.server.core.service.ServiceManager;
 import io.registry.server.core.service.ServiceView;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -460,18 +459,6 @@ public final class PushService implements Consumer<RegistryEvent> {
                 }
             });
         }
-        return found;
-    }
-
-    /** Returns the clients that subscribe to a service, each once. From any thread. */
-    public List<ClientId> subscribersOf(ServiceKey service) {
-        List<ClientId> found = new ArrayList<>();
-        for (Subscriber subscriber : subscribers.values()) {
-            if (subscriber.slots.containsKey(service)) {
-                found.add(subscriber.client);
-            }
-        }
-        found.sort(null);
         return found;
     }
 

@@ -20,10 +20,8 @@ public final class TestMembers {
 
     private TestMembers() {}
 
-    /** The clock stands still, so a member that rejects a kind of command is never sent it again. */
     public static Members over(Membership membership, PeerCalls peers) {
-        return new Members(
-                membership, peers, member -> CompletableFuture.completedFuture(false), () -> 0, JSON, Runnable::run);
+        return new Members(membership, peers, member -> CompletableFuture.completedFuture(false), JSON, Runnable::run);
     }
 
     /** Returns members that must not call another node. */

@@ -25,7 +25,7 @@ import org.slf4j.event.Level;
 /** The HTTP calls of switches, namespaces, log levels and backups; and the scheduled backups. */
 public final class MaintenanceFeature implements Feature {
 
-    private static final Duration RESTORE_CHECK = Duration.ofSeconds(2);
+    private static final Duration STATE_CHECK = Duration.ofSeconds(2);
 
     /**
      * The settings of backups.
@@ -112,11 +112,11 @@ public final class MaintenanceFeature implements Feature {
         if (scheduled != null) {
             scheduled.start();
         }
-        followRestores();
+        followState();
     }
 
-    private void followRestores() {
-        var unused = node.loop().after(RESTORE_CHECK, this::followRestores);
+    private void followState() {
+        var unused = node.loop().after(STATE_CHECK, this::followState);
         restore.forgetIfAbandoned();
         if (scheduled != null) {
             scheduled.followState();

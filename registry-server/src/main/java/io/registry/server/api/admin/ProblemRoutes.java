@@ -41,8 +41,7 @@ final class ProblemRoutes {
             Problem.Kind.NOT_SERVING,
             Problem.Kind.CHANGES_REFUSED,
             Problem.Kind.STATE_STALE,
-            Problem.Kind.MEMBER_DOWN,
-            Problem.Kind.MEMBER_OLDER);
+            Problem.Kind.MEMBER_DOWN);
 
     private final AccessPolicy policy;
     private final ClusterProblems problems;

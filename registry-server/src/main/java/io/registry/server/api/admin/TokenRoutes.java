@@ -44,7 +44,7 @@ final class TokenRoutes {
             List.of(USER.name(), NAME.name(), READ_ONLY.name(), Expiry.AFTER.name(), Expiry.AT.name(), "accessToken");
     private static final ParamGroup<Paging> PAGING = PageParams.positive(100);
 
-    /** Only the response to its creation has the token. A time of 0 means never. An older token has no creator. */
+    /** Only the response to its creation has the token. A time of 0 means never. A token that was stored below level 11 has no creator. */
     record TokenRow(
             @Nullable String token,
             String id,

@@ -6,7 +6,6 @@ import io.registry.server.auth.Resource;
 import io.registry.server.core.command.NodeLimits;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
-import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
@@ -84,11 +83,10 @@ final class ConfigParams {
         }
     }
 
-    /** Reads the id of an entry, also with the highest bit that lists of version 0.1 showed. */
     static long id(String name, String text) {
         NodeLimits.checkText(name, text, ID_CHARS_MAX);
         try {
-            return ConfigEntry.idOf(Long.parseUnsignedLong(text.strip()));
+            return Long.parseUnsignedLong(text.strip());
         } catch (NumberFormatException e) {
             throw Params.refusal(name, text.strip(), "a whole number from 0");
         }

@@ -78,7 +78,6 @@ final class ConfigRoutes {
                 .with(Access.configure(ConfigImport.TARGET))
                 .post("/import", archives.importOperation(routes));
         routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
-        // A path of its own: an older member would ignore a parameter, and import.
         routes.under(ADMIN, Access.inspect(ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import/preview", archives.previewOperation(routes));
         gray.addTo(routes);

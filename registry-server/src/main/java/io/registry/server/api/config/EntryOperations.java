@@ -197,7 +197,7 @@ final class EntryOperations {
         headers.put("Config-Type", served.type());
         headers.put("Content-MD5", entry.md5());
         headers.put("Last-Modified", DATE.format(Instant.ofEpochMilli(served.changedMillis())));
-        // Older versions stored any text. Tomcat would drop such a header, and log the key on every read.
+        // Stored entries may have any text. Tomcat would drop such a header, and log the key on every read.
         if (entry.encryptedDataKey().chars().allMatch(c -> c <= 0xff)) {
             headers.put("Encrypted-Data-Key", entry.encryptedDataKey());
         }

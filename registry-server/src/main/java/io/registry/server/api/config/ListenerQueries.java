@@ -45,12 +45,12 @@ final class ListenerQueries {
                     "aggregation", "If false, only this member's listeners are shown.")
             .orElse(true);
 
-    /** A listener, with the MD5 of the text that it last reported. An older member may omit the last two. */
+    /** A listener, with the MD5 of the text that it last reported. */
     record Listener(
             ConfigKey key,
             String address,
             String md5,
-            @Nullable Boolean current,
+            boolean current,
             @Nullable Refresh refresh) {}
 
     record Found(List<Listener> listeners) {}
@@ -184,14 +184,8 @@ final class ListenerQueries {
     private Map<String, String> md5s(Stream<Listener> listeners, Function<Listener, String> name) {
         Map<String, String> md5s = new TreeMap<>();
         listeners.forEach(
-                each -> md5s.merge(name.apply(each), each.md5(), (first, next) -> isCurrent(each) ? first : next));
+                each -> md5s.merge(name.apply(each), each.md5(), (first, next) -> each.current() ? first : next));
         return md5s;
-    }
-
-    private boolean isCurrent(Listener listener) {
-        return listener.current() != null
-                ? listener.current()
-                : isCurrent(listener.key(), new GrayClient(listener.address(), Map.of(), ""), listener.md5());
     }
 
     private boolean isCurrent(ConfigKey key, GrayClient claims, String md5) {

@@ -36,8 +36,10 @@ public final class CommandFailure extends IOException {
     /** Describes the failure of a call to the server that {@code --server} names. */
     public static String ofCall(RemoteException failure) {
         if (failure.status() >= 100) {
+            boolean unknownCall = failure.status() == 501 || failure.reason().startsWith("No endpoint");
             return "refused with status " + failure.status() + ": "
-                    + (failure.reason().isEmpty() ? NO_REGISTRY : failure.reason());
+                    + (failure.reason().isEmpty() ? NO_REGISTRY : failure.reason())
+                    + (unknownCall ? " (expected: a server of this command's version; upgrade the servers first)" : "");
         }
         if (failure.requiresTls()) {
             return failure.getMessage() + " (expected: --ca-file with the certificate of its authority, or https://"

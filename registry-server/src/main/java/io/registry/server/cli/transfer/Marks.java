@@ -41,7 +41,7 @@ final class Marks {
         this.options = options;
     }
 
-    /** Goes on without marks only if the server is too old for them, or the user is not its administrator. */
+    /** Goes on without marks only if the user is not the administrator. */
     void load() throws RemoteException, InterruptedException {
         // A lagging member's mark would replace a newer one. Only a run that writes here must have a majority anyway.
         boolean consistent = options.imports() && !options.dryRun();
@@ -58,10 +58,10 @@ final class Marks {
                             marks.merge(mark.item(), mark, (known, stored) -> applies(stored) ? stored : known));
             loaded = true;
         } catch (RemoteException e) {
-            if (e.status() != 404 && !e.isDenial()) {
+            if (!e.isDenial()) {
                 throw e;
             }
-            failure = e.isDenial() ? "only the administrator may use them" : own.address() + " is too old for them";
+            failure = "only the administrator may use them";
         }
     }
 

@@ -1,6 +1,5 @@
 package io.registry.server.http.servlet;
 
-import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -27,30 +26,11 @@ final class PortSocket extends NioEndpoint.NioSocketWrapper implements Reader {
     private final SocketChannel channel;
 
     private final BlockedWrites blocked;
-    private final ProxyHeaders proxyHeaders;
-    private boolean begun;
 
-    PortSocket(
-            SocketChannel channel,
-            NioChannel buffered,
-            NioEndpoint endpoint,
-            BlockedWrites blocked,
-            ProxyHeaders proxyHeaders) {
+    PortSocket(SocketChannel channel, NioChannel buffered, NioEndpoint endpoint, BlockedWrites blocked) {
         super(buffered, endpoint);
         this.channel = channel;
         this.blocked = blocked;
-        this.proxyHeaders = proxyHeaders;
-    }
-
-    @Override
-    public int read(boolean block, ByteBuffer to) throws IOException {
-        int start = to.position();
-        int count = super.read(block, to);
-        if (!begun && count > 0) {
-            begun = true;
-            proxyHeaders.inspect(to.slice(start, count), channel.getLocalAddress(), channel.getRemoteAddress());
-        }
-        return count;
     }
 
     @Override

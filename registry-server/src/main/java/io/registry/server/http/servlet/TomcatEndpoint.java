@@ -2,7 +2,6 @@ package io.registry.server.http.servlet;
 
 import io.registry.server.http.servlet.HttpConnections.Connection;
 import io.registry.server.http.servlet.HttpConnections.Phase;
-import io.registry.server.net.ProxyHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -76,7 +75,6 @@ final class TomcatEndpoint extends NioEndpoint {
     /** The reserve threads that slow paths may hold, so that the others stay free for probes and members. */
     private final Semaphore slowRequests = new Semaphore(4);
 
-    private final ProxyHeaders proxyHeaders = new ProxyHeaders();
     private volatile @Nullable HttpCapacity capacity;
     private volatile @Nullable BlockedWrites blockedWrites;
     private @Nullable Future<?> deadlines;
@@ -131,8 +129,7 @@ final class TomcatEndpoint extends NioEndpoint {
             LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
         }
         NioChannel buffered = bufferedChannel();
-        PortSocket socket =
-                new PortSocket(channel, buffered, this, Objects.requireNonNull(blockedWrites), proxyHeaders);
+        PortSocket socket = new PortSocket(channel, buffered, this, Objects.requireNonNull(blockedWrites));
         socket.setKeepAliveLeft(getMaxKeepAliveRequests());
         socket.setReadTimeout(getConnectionTimeout());
         socket.setWriteTimeout(getConnectionTimeout());

@@ -23,7 +23,7 @@ record Difference(
         return new Difference(instance, state, reason, message, cause, address);
     }
 
-    /** Says more than state and reason, to which no value can be added: older members would fail to read it. */
+    /** Says more than state and reason, to which no value can be added: the previous release would fail to read it. */
     enum Cause {
         /** It gets traffic there, but is disabled or has weight 0 here. */
         DISABLED_HERE,

@@ -49,10 +49,6 @@ enum Remark {
             Effect.NOT_COMPARED,
             Effect.NOT_COMPARED,
             "Applications in namespaces that were never created in Nacos 3 and have no instance, subscriber or entry here."),
-    OLDER_MEMBER(
-            Effect.NOT_COMPARED,
-            Effect.NOT_COMPARED,
-            "Entries, persistent values and further nodes: the member that compares has an older version."),
     PUBLISHERS(
             Effect.NOT_COMPARED,
             Effect.NONE,

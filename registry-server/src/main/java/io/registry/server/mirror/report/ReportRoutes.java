@@ -42,15 +42,15 @@ public final class ReportRoutes {
      * What a member with a mirror contributes. Only the one that compares has findings.
      *
      * @param omitted whether the comparison has left out the query's namespace
-     * @param move the verdict by the {@link Remarks} alone; null from an older member
+     * @param move the verdict by the {@link Remarks} alone
      */
     record Part(
             Settings settings,
             MemberLink link,
             @Nullable Findings findings,
             boolean omitted,
-            @Nullable Verdict move,
-            @Nullable Verdict switchOff) {}
+            Verdict move,
+            Verdict switchOff) {}
 
     private record Reply(@Nullable Part part) {}
 
@@ -116,7 +116,7 @@ public final class ReportRoutes {
             Reply reply = result.value();
             if (reply != null && reply.part() != null) {
                 parts.add(reply.part());
-            } else if (reply == null && !result.isUnknownCall()) {
+            } else if (reply == null) {
                 unreachable.add(result.member().http());
             }
         }
@@ -153,14 +153,9 @@ public final class ReportRoutes {
         if (settings.permanent() != null) {
             return new Report(Verdict.PERMANENT, Verdict.PERMANENT, shown, links, findings);
         }
-        Remarks ofOlder = Remarks.standing().add(Remark.READERS).add(Remark.OLDER_MEMBER);
-        Verdict move = Verdict.onMoving(
-                settings.direction(), links, findings, Objects.requireNonNullElseGet(chosen.move(), ofOlder::onMove));
+        Verdict move = Verdict.onMoving(settings.direction(), links, findings, chosen.move());
         Verdict switchOff = Verdict.onSwitchingOff(
-                query.namespace() == null && !covered.isEmpty(),
-                links,
-                findings,
-                Objects.requireNonNullElseGet(chosen.switchOff(), ofOlder::onSwitchOff));
+                query.namespace() == null && !covered.isEmpty(), links, findings, chosen.switchOff());
         return new Report(
                 namesEntries ? move : move.withoutNamesOfEntries(),
                 namesEntries ? switchOff : switchOff.withoutNamesOfEntries(),

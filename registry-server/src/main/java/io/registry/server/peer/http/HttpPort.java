@@ -88,11 +88,6 @@ final class HttpPort implements LinkPort {
     }
 
     @Override
-    public int number() {
-        return 0;
-    }
-
-    @Override
     public OutgoingLink call(InetSocketAddress address, PeerLink.Listener listener) {
         HttpTarget target = new HttpTarget(
                 address,

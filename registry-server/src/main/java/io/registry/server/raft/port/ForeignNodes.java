@@ -42,10 +42,6 @@ public final class ForeignNodes {
         lineage = ofLog;
     }
 
-    ClusterMember self() {
-        return self;
-    }
-
     /** Returns what this node says of itself now. */
     Introduction own() {
         return Introduction.of(self, known.get(), lineage.get());

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * only this tells their members apart.
  *
  * @param http the node's advertised address
- * @param clusterId empty until the node has read it from the log, and from an older member
+ * @param clusterId empty until the node has read it from the log
  * @param members empty if the node knows no cluster
- * @param lineage unknown until the log is opened, and from an older member
+ * @param lineage unknown until the log is opened
  */
 public record Introduction(String http, String clusterId, List<NodeId> members, Lineage lineage) {
 

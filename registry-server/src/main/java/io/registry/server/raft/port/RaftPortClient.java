@@ -134,8 +134,8 @@ public final class RaftPortClient implements Closeable {
     }
 
     /**
-     * Returns why the latest handshake was refused, for a secret or a certificate; null after any other outcome. One that
-     * has timed out does not count, because a lack of CPU on either side is enough for that.
+     * Returns why the latest handshake was refused, for a secret, a certificate or a version; null after any other
+     * outcome. One that has timed out does not count, because a lack of CPU on either side is enough for that.
      */
     public @Nullable String refusal() {
         return refusal;
@@ -181,9 +181,10 @@ public final class RaftPortClient implements Closeable {
         try {
             RaftPortSocket.Frame response =
                     roundTrip(socket, RaftPortMessages.INTRODUCE, RaftPortMessages.encode(own), millis);
-            callee = response.kind() == RaftPortServer.REFUSED
-                    ? olderMember(socket, millis)
-                    : RaftPortMessages.introduction(response.content());
+            if (response.kind() == RaftPortServer.REFUSED) {
+                throw new RaftPortSocket.HandshakeRefused(RaftPortMessages.UNINTRODUCED, null);
+            }
+            callee = RaftPortMessages.introduction(response.content());
             String name = address.getHostString();
             if (connection.guessed
                     && !Hosts.canonical(HostPort.of(callee.http()).host()).equals(Hosts.canonical(name))) {
@@ -199,17 +200,6 @@ public final class RaftPortClient implements Closeable {
             throw new ForeignNode();
         }
         return new Connection(socket, own, false);
-    }
-
-    /** An older member knows no introductions and checks no caller, but it names its members. */
-    private Introduction olderMember(RaftPortSocket socket, int millis) throws IOException {
-        RaftPortSocket.Frame response =
-                roundTrip(socket, RaftPortMessages.HELLO, RaftPortMessages.encode(foreignNodes.self()), millis);
-        if (response.kind() == RaftPortServer.REFUSED) {
-            throw new IOException(new String(response.content(), StandardCharsets.UTF_8));
-        }
-        RaftPortMessages.Hello hello = RaftPortMessages.hello(response.content());
-        return Introduction.of(hello.self(), hello.known(), Lineage.UNKNOWN);
     }
 
     private byte[] exchange(Connection connection, int kind, byte[] request, int millis) throws IOException {

@@ -98,6 +98,9 @@ public final class RaftPortMessages {
         }
     }
 
+    static final String UNINTRODUCED =
+            "a server that does not name its cluster (expected: one that does; upgrade all members to 1.7.0 first)";
+
     private RaftPortMessages() {}
 
     public static byte[] encode(ClusterMember member) {
@@ -149,7 +152,7 @@ public final class RaftPortMessages {
         return new Status(
                 status.getFeatureLevel(),
                 status.getHasRoom(),
-                status.hasHistoryRoom() ? status.getHistoryRoom() : Long.MAX_VALUE,
+                status.getHistoryRoom(),
                 status.getStopping(),
                 List.copyOf(status.getFollowerList()));
     }

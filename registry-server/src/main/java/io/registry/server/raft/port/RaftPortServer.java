@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the Raft port. An unauthenticated connection gets no data and holds a socket and a thread for at most the
- * handshake timeout. Each request of a caller that has introduced itself is refused if it belongs to another cluster.
+ * handshake timeout. A request is refused unless its caller has introduced itself, and belongs to no other cluster.
  *
  * <p><b>Threading</b>: one acceptor thread and one thread per connection.
  */
@@ -40,9 +40,6 @@ public final class RaftPortServer implements Closeable {
          * @throws IOException to reject it; the caller receives the message
          */
         byte[] answer(int kind, byte[] question) throws IOException;
-
-        /** Throws to reject a request of an older member, which does not say which cluster it belongs to. */
-        default void checkAnonymous(int kind) throws IOException {}
     }
 
     static final int PROBE = 255;
@@ -213,16 +210,16 @@ public final class RaftPortServer implements Closeable {
         if (request.kind() == PROBE) {
             return new RaftPortSocket.Frame(PROBE, new byte[0]);
         }
-        if (caller != null && foreignNodes.recognize(caller)) {
+        if (caller == null) {
+            return refused("caller: " + RaftPortMessages.UNINTRODUCED);
+        }
+        if (foreignNodes.recognize(caller)) {
             return new RaftPortSocket.Frame(FOREIGN_NODE, RaftPortMessages.encode(foreignNodes.own()));
         }
         if (request.kind() == RaftPortMessages.INTRODUCE) {
             return new RaftPortSocket.Frame(ANSWERED, RaftPortMessages.encode(foreignNodes.own()));
         }
         try {
-            if (caller == null) {
-                handler.checkAnonymous(request.kind());
-            }
             return new RaftPortSocket.Frame(ANSWERED, handler.answer(request.kind(), request.content()));
         } catch (IOException | RuntimeException e) {
             Failures.escalate(e);

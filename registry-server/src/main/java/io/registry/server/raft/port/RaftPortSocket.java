@@ -42,14 +42,14 @@ public final class RaftPortSocket implements Closeable {
     public record Frame(int kind, byte[] content) {}
 
     /**
-     * A Raft port has answered, but it and the caller do not accept each other's secret or certificate. Nothing proves
-     * that a member has said so.
+     * A Raft port has answered, but it and the caller do not accept each other's secret, certificate or version. Nothing
+     * proves that a member has said so.
      */
     static final class HandshakeRefused extends IOException {
 
         private static final long serialVersionUID = 1L;
 
-        private HandshakeRefused(@Nullable String message, @Nullable Throwable cause) {
+        HandshakeRefused(@Nullable String message, @Nullable Throwable cause) {
             super(message, cause);
         }
     }

@@ -26,7 +26,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MembersTest {
@@ -45,7 +44,6 @@ class MembersTest {
     private final Map<NodeId, PeerCallException> failing = new HashMap<>();
     private final List<PeerCommand> sent = new ArrayList<>();
     private Executor workers = Runnable::run;
-    private long nowMillis;
 
     private final Members first = members(N1);
     private final Members second = members(N2);
@@ -93,24 +91,6 @@ class MembersTest {
     void aMemberWithoutTheHandlerDoesNotKnowTheCall() {
         assertRefused(greetSecond(), ErrorCode.UNSUPPORTED);
         assertThat(greetSecond().isUnknownCall()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"kind of command: 13, true, 2", "too many calls, false, 60"})
-    void onlyAMemberThatIsTooOldIsAskedLessOften(String rejection, boolean unknown, int callsInAMinute) {
-        failing.put(N2, new PeerCallException(Reason.REFUSED, rejection));
-
-        for (; nowMillis < 60_000; nowMillis += 1_000) {
-            assertThat(greetSecond().isUnknownCall()).isEqualTo(unknown);
-        }
-
-        assertThat(sent).hasSize(callsInAMinute);
-        failing.clear();
-        nowMillis -= 1_000;
-        assertThat(first.ask(N2, PeerCall.READS_CONFIG, new PeerCommand.ReadsConfig()))
-                .isCompletedWithValue(0);
-        assertThat(first.ask(N2, PeerCall.READS_DRAINS, new PeerCommand.ReadsDrains()))
-                .isCompletedWithValue(0);
     }
 
     @Test
@@ -204,7 +184,6 @@ class MembersTest {
                 new Three(self),
                 this::send,
                 member -> CompletableFuture.completedFuture(down.contains(member)),
-                () -> nowMillis,
                 new PeerJson(),
                 task -> workers.execute(task));
     }

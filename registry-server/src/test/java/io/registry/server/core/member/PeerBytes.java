@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The recorded bytes that members of earlier versions send and expect. */
+/** The recorded bytes that members of the previous release send and expect. */
 public final class PeerBytes {
 
     private PeerBytes() {}

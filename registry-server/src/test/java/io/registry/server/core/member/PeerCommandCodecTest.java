@@ -66,8 +66,6 @@ class PeerCommandCodecTest {
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.containing(ORDERS), SUBSCRIPTION),
                 new PeerCommand.ListSubscriptions(SubscriptionFilter.ofClient("1_10.0.0.1_5"), null),
                 new PeerCommand.Problems(),
-                new PeerCommand.ReadsConfig(),
-                new PeerCommand.ReadsDrains(),
                 new PeerCommand.Invoke("f", "{}"));
     }
 

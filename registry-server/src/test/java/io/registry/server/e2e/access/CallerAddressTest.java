@@ -3,15 +3,12 @@ package io.registry.server.e2e.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.registry.server.net.ProxyHeaders;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.CutProxy;
 import io.registry.server.testkit.Envelope;
 import io.registry.server.testkit.Http;
-import io.registry.server.testkit.LogCapture;
 import io.registry.server.testkit.NamingClient;
-import io.registry.server.testkit.RawConnections;
 import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
@@ -169,24 +166,6 @@ class CallerAddressTest {
             after.deregister(service, WEST, 80);
             assertThat(providers.query(service).addresses()).isEmpty();
         }
-    }
-
-    @Test
-    void aProxyProtocolHeaderIsNamedInTheLog() {
-        Map<Integer, String> headers = Map.of(
-                server.port(),
-                "PROXY TCP4 127.2.0.9 127.1.0.200 40000 8848\r\n",
-                server.port() + 1000,
-                "\r\n\r\n\0\r\nQUIT\n \0\0\0");
-        headers.forEach((port, header) -> {
-            try (LogCapture log = LogCapture.of(ProxyHeaders.class);
-                    RawConnections connections = new RawConnections(port)) {
-                connections.open(header);
-
-                Await.until("warned", WAIT, () -> !log.warnings().isEmpty());
-                assertThat(log.warnings().get(0)).contains("PROXY protocol", "send-proxy", ":" + port);
-            }
-        });
     }
 
     private static List<String> textsFromTwentyPorts() {

@@ -144,12 +144,10 @@ class ConfigHttpApiTest {
     }
 
     @Test
-    void requestsOfTheFirstReleaseStillWork() {
+    void anyValueOfSearchOrDelTypeIsTaken() {
         publish("dataId=a&group=G&content=1");
-        String unsignedId = Long.toUnsignedString(Long.parseLong(id("a")) | Long.MIN_VALUE);
 
         assertThat(names(V1, "search=true&dataId=a")).containsExactly("a");
-        assertThat(names(V1, "search=blur&ids=" + unsignedId)).containsExactly("a");
         done(http.body(Http.FORM, "delType=one&dataId=a&group=G&tenant=" + namespace)
                 .delete(V1));
         assertThat(names(V1, "search=blur")).isEmpty();

@@ -7,7 +7,6 @@ import io.registry.server.testkit.Http.Response;
 import io.registry.server.testkit.MockReceiver;
 import io.registry.server.testkit.ReleasedData;
 import io.registry.server.testkit.ReleasedVersion;
-import io.registry.server.testkit.SavedInstances;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -65,6 +64,7 @@ class UpgradeTest {
                     .contains("127.0.1.4");
             server.http().header("Authorization", RELEASED_LOGIN).post("/v1/ns/service?serviceName=upgraded");
             assertThat(get(server, "/v1/ns/service?serviceName=upgraded")).contains("\"name\":\"upgraded\"");
+            assertThat(get(server, "/v3/admin/core/state/summary")).contains("\"featureLevel\":13,");
         }
     }
 
@@ -101,31 +101,6 @@ class UpgradeTest {
                     .ok();
 
             assertReleasedState(server, release);
-        }
-    }
-
-    @Test
-    void savedInstancesAreCompressedOnlyAfterTheFinalization() throws IOException {
-        try (TestServer server = ReleasedData.open(ReleasedVersion.V1_5_0)) {
-            server.http()
-                    .header("Authorization", RELEASED_LOGIN)
-                    .post("/v1/ns/instance?serviceName=saved&ip=127.0.1.9&port=80")
-                    .ok();
-            server.stop();
-            assertThat(SavedInstances.contain(server.dataDirectory(), "127.0.1.9"))
-                    .isTrue();
-            assertThat(SavedInstances.areCompressed(server.dataDirectory())).isFalse();
-
-            server.restart();
-            server.http()
-                    .header("Authorization", RELEASED_LOGIN)
-                    .post("/v3/admin/core/cluster/upgrade/finalize")
-                    .ok();
-            server.stop();
-            assertThat(SavedInstances.areCompressed(server.dataDirectory())).isTrue();
-
-            server.restart();
-            assertThat(get(server, "/v1/ns/instance/list?serviceName=saved")).contains("127.0.1.9");
         }
     }
 

@@ -34,7 +34,7 @@ public record HistoryMarks(long lastId, long sinceMillis, TreePMap<String, Long>
         return sinceMillis == NOT_YET ? new HistoryMarks(lastId, atMillis, forgotten) : this;
     }
 
-    /** Notes a change that is not recorded: that of an older member, or a restore. */
+    /** Notes a change that is not recorded: that of a restore, or of a stored log from before the history. */
     public HistoryMarks interrupted() {
         return NONE.using(lastId);
     }
