@@ -115,7 +115,7 @@ final class SampleRequests {
             case "status", "overriddenStatus", "value" -> "UP";
             case "@enabled" -> "true";
             case "opType" -> "I";
-            case "encryptedDataKey" -> "";
+            case "encryptedDataKey", "expectedMd5" -> "";
             case "resource" -> "public:*:*";
             case "action" -> "r";
             case "type" -> "text";
@@ -139,6 +139,9 @@ final class SampleRequests {
         Class<?> plain = (Class<?>) type;
         if (plain.isArray()) {
             return nodes.arrayNode().add(body(name, plain.getComponentType()));
+        }
+        if (name.equals("delete")) {
+            return nodes.booleanNode(false);
         }
         if (!plain.isRecord()) {
             return plain == String.class ? nodes.stringNode(value(name, plain)) : nodes.numberNode(1);
