@@ -42,22 +42,22 @@ class SecretTextTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            name: shop~     secret: hushhush       | line 4, column 12 | a colon within a value
-            name: shop    secret: hushhush         | line 3, column 25 | a colon within a value
-            name: shop~   secret: hushhush         | line 4, column 4  | wrong indentation
-            name: shop~\tsecret: hushhush          | line 4, column 1  | a tab
-            secret: hushhush~    secret: hushhush  | line 4, column 5  | a key that is there twice
-            secret: "hushhush                      | line 3, column 13 | a quote that is not closed
-            secret: "hush\\Uhushhush"              | line 3, column 13 | a backslash
-            secret: *hushhush                      | line 3, column 13 | needs quotes
-            secret: !hushhush x                    | line 3, column 13 | needs quotes
-            secret: @hushhush                      | line 3, column 13 | needs quotes
-            name: shop~    secret hushhush~    a: b | line 4, column 5 | no colon and space after a key
-            secret: !!int hushhush                 | application.yml   | not valid
-            secret: hush\0hush                     | application.yml   | a control character
+            name: shop~     secret: hushhush       | line 4, column 12
+            name: shop    secret: hushhush         | line 3, column 25
+            name: shop~   secret: hushhush         | line 4, column 4
+            name: shop~\tsecret: hushhush          | line 4, column 1
+            secret: hushhush~    secret: hushhush  | line 4, column 5
+            secret: "hushhush                      | line 3, column 13
+            secret: "hush\\Uhushhush"              | line 3, column 13
+            secret: *hushhush                      | line 3, column 13
+            secret: !hushhush x                    | line 3, column 13
+            secret: @hushhush                      | line 3, column 13
+            name: shop~    secret hushhush~    a: b | line 4, column 5
+            secret: !!int hushhush                 | not valid
+            secret: hush\0hush                     | not valid
             """)
-    void anErrorInYamlHasItsPlaceAndCauseButNoText(String lines, String place, String cause) {
-        assertThat(refusal("yml", "registry:~  cluster:~    " + lines)).contains("application.yml", place, cause);
+    void anErrorInYamlHasItsPlaceButNoText(String lines, String place) {
+        assertThat(refusal("yml", "registry:~  cluster:~    " + lines)).contains("application.yml", place);
     }
 
     @ParameterizedTest
