@@ -1,12 +1,7 @@
 package io.registry.api.text;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,20 +13,7 @@ public final class SavedText {
 
     private SavedText() {}
 
-    /** Decodes strictly: malformed input causes an {@link IOException}. */
-    public static String read(Path file) throws IOException {
-        byte[] content = Files.readAllBytes(file);
-        try {
-            return stripBom(charset(content)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(content))
-                    .toString());
-        } catch (CharacterCodingException e) {
-            throw new IOException(file + ": neither UTF-8 nor UTF-16 (expected: text)", e);
-        }
-    }
-
-    /** Decodes leniently: malformed input becomes U+FFFD. Line endings are preserved. */
+    /** Malformed input becomes U+FFFD. Line endings are preserved. */
     public static String of(byte[] content) {
         return stripBom(new String(content, charset(content)));
     }

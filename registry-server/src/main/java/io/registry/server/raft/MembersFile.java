@@ -1,6 +1,5 @@
 package io.registry.server.raft;
 
-import io.registry.api.text.SavedText;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.disk.UnusableLogException;
@@ -8,6 +7,7 @@ import io.registry.server.raft.port.KnownMembers;
 import io.registry.server.storage.AtomicFile;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,11 @@ final class MembersFile {
             return KnownMembers.NOTHING;
         }
         Properties properties = new Properties();
-        properties.load(new StringReader(SavedText.read(file)));
+        try {
+            properties.load(new StringReader(Files.readString(file)));
+        } catch (CharacterCodingException e) {
+            throw new UnusableLogException(file + ": not UTF-8 (expected: the file as the server wrote it)");
+        }
         List<ClusterMember> members = new TreeSet<>(properties.stringPropertyNames())
                 .stream()
                         .filter(name -> name.startsWith(PREFIX))

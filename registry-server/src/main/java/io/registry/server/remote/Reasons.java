@@ -1,6 +1,5 @@
 package io.registry.server.remote;
 
-import io.registry.api.text.SavedText;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
@@ -19,7 +18,7 @@ public final class Reasons {
 
     /** Returns the reason in an error response, without the JSON and the codes around it; empty if it is no registry's. */
     public static String ofRefusal(byte[] response) {
-        String body = SavedText.of(response).strip();
+        String body = new String(response, StandardCharsets.UTF_8).strip();
         if (body.isEmpty()) {
             return "no reason given";
         }

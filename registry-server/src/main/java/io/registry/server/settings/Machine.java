@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -62,8 +63,12 @@ public record Machine(
 
     /** Returns {@link SavedText#plain plain} lines, and none if there is no such file. */
     String read(String file) {
+        return SavedText.plain(bytes(file));
+    }
+
+    private byte[] bytes(String file) {
         try {
-            return Files.isRegularFile(path(file)) ? SavedText.plain(Files.readAllBytes(path(file))) : "";
+            return Files.isRegularFile(path(file)) ? Files.readAllBytes(path(file)) : new byte[0];
         } catch (IOException e) {
             throw new StartupException(file + ": " + e + " (expected: a file that can be read, or none)");
         }
@@ -72,7 +77,7 @@ public record Machine(
     /** Tells what is mounted at a directory or above it, apart from the root. */
     Volume volume(String directory) {
         // The fourth field is the path within the device, the fifth the mount point.
-        return read("/proc/self/mountinfo")
+        return new String(bytes("/proc/self/mountinfo"), StandardCharsets.UTF_8)
                 .lines()
                 .map(line -> List.of(line.split(" ", -1)))
                 .filter(fields -> fields.size() > 4 && (directory + "/").startsWith(fields.get(4) + "/"))

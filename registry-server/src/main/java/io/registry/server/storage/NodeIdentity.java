@@ -1,9 +1,8 @@
 package io.registry.server.storage;
 
-import io.registry.api.text.SavedText;
 import io.registry.distro.model.NodeId;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -100,13 +99,9 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
         try {
             FileLock lock = lock(channel, directory);
             Properties properties = read(file);
-            String id = properties.getProperty(ID);
-            if (id == null) {
-                throw new IOException(file + ": has no " + ID + " (expected: the data directory of a node)");
-            }
             return new NodeIdentity(
                     directory,
-                    new NodeId(id),
+                    new NodeId(properties.getProperty(ID)),
                     number(file, properties, INCARNATION).orElse(0),
                     starts(file, properties),
                     number(file, properties, LOG_INDEX),
@@ -126,7 +121,7 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
             FileLock lock = lock(channel, directory);
             PrivateFiles.checkUsable(directory);
             Path file = directory.resolve(FILE);
-            Properties properties = read(file);
+            Properties properties = Files.exists(file) ? read(file) : new Properties();
             if (properties.containsKey(CLONE_OF)) {
                 throw new IOException("registry.data-dir: " + directory + " is a clone of the data directory of "
                         + properties.getProperty(CLONE_OF) + ", as an earlier start has found (expected: "
@@ -208,7 +203,11 @@ public final class NodeIdentity implements LogMark, AutoCloseable {
     private static Properties read(Path file) throws IOException {
         Properties properties = new Properties();
         if (Files.exists(file)) {
-            properties.load(new StringReader(SavedText.read(file)));
+            properties.load(new ByteArrayInputStream(Files.readAllBytes(file)));
+        }
+        if (!properties.containsKey(ID)) {
+            throw new IOException(file + ": has no " + ID
+                    + " (expected: the data directory of a node, with this file in ASCII without a byte-order mark)");
         }
         return properties;
     }

@@ -87,16 +87,14 @@ class NodeIdentityTest {
     @Test
     void aMarkBeforeTheIdMakesNoOtherNode() throws IOException {
         Path directory = parent.resolve("data");
-        NodeId first;
-        try (NodeIdentity node = NodeIdentity.take(directory, false, 0)) {
-            first = node.id();
-        }
+        NodeIdentity.take(directory, false, 0).close();
         Path file = directory.resolve("node.properties");
-        Files.writeString(file, "\ufeff" + Files.readString(file));
+        String marked = "\ufeff" + Files.readString(file);
+        Files.writeString(file, marked);
 
-        try (NodeIdentity again = NodeIdentity.take(directory, false, 0)) {
-            assertThat(again.id()).isEqualTo(first);
-        }
+        assertThatThrownBy(() -> NodeIdentity.take(directory, false, 0))
+                .hasMessageContainingAll(file.toString(), "without a byte-order mark");
+        assertThat(Files.readString(file)).isEqualTo(marked);
     }
 
     @Test
