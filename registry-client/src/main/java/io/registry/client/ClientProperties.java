@@ -2,9 +2,7 @@ package io.registry.client;
 
 import io.registry.api.check.Names;
 import io.registry.api.error.RegistryException;
-import io.registry.api.text.HiddenName;
 import io.registry.api.text.Hosts;
-import io.registry.api.text.SavedText;
 import io.registry.api.text.TypedText;
 import io.registry.client.server.ServerAddress;
 import java.io.File;
@@ -12,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,7 +40,8 @@ public final class ClientProperties {
     private static final List<Property> PROPERTIES = List.of(
             new Property(List.of("serverAddr"), (client, entry) -> client.serverAddr(entry.value)),
             new Property(List.of("namespace"), (client, entry) -> client.namespace(entry.value)),
-            new Property(List.of("contextPath"), (client, entry) -> client.contextPath(entry.value)),
+            new Property(
+                    List.of("contextPath"), (client, entry) -> client.contextPath(urlPart(entry.name, entry.value))),
             new Property(List.of("namingLoadCacheAtStart"), (client, entry) -> client.loadCacheAtStart(entry.bool())),
             new Property(
                     List.of("namingPushEmptyProtection"), (client, entry) -> client.pushEmptyProtection(entry.bool())),
@@ -56,7 +56,7 @@ public final class ClientProperties {
                     (client, entry) -> client.redoInterval(entry.millis())),
             new Property(
                     List.of("registry.cache-directory", "namingCacheRegistryDir"),
-                    (client, entry) -> client.cacheDirectory(path(entry.value))),
+                    (client, entry) -> client.cacheDirectory(path(entry.name, entry.value))),
             new Property(
                     List.of("registry.app-name", "project.name", "appName"),
                     (client, entry) -> client.appName(entry.value)),
@@ -100,19 +100,8 @@ public final class ClientProperties {
             "com.alibaba.nacos.client.local.ip",
             "project.name");
 
-    /** The properties that hold a path. */
-    private static final Pattern PATHS = Pattern.compile(
-            "namingCacheRegistryDir|registry\\.(cache-directory|tls-.*)|.*\\.(trustCollectionChainPath|cert.*)");
-
-    /** The properties that hold a part of a URL, where quotes and comments cannot be meant. */
-    private static final Set<String> ADDRESSES = Set.of(
-            "serverAddr",
-            "contextPath",
-            "endpoint",
-            "endpointPort",
-            "endpointContextPath",
-            "endpointClusterName",
-            "clusterName");
+    /** As a reader leaves it, and as {@code Properties.load} makes it of bytes. */
+    private static final Pattern BYTE_ORDER_MARK = Pattern.compile("^(\ufeff|\u00ef\u00bb\u00bf)");
 
     private record Property(List<String> names, BiConsumer<RegistryClient, Entry> reader) {
 
@@ -184,21 +173,23 @@ public final class ClientProperties {
     private static Map<String, String> known(Properties given) {
         Map<String, String> known = new TreeMap<>();
         for (String key : new TreeSet<>(given.stringPropertyNames())) {
-            String name = SavedText.stripBom(TypedText.asUtf8(key));
+            String name = BYTE_ORDER_MARK.matcher(key).replaceFirst("");
             String value = given.getProperty(key, "");
+            OptionalInt strange =
+                    name.codePoints().filter(c -> c < ' ' || c > '~').findFirst();
             if (isKnown(name)) {
                 // A key without the mark sorts first, and wins.
                 known.putIfAbsent(name, value(name, value));
-                continue;
+            } else if (strange.isPresent() && !name.startsWith("#") && !name.startsWith("!")) {
+                // It may hide one of ours, and after a full-width = it includes the value.
+                String finding = "has the character U+%04X".formatted(strange.getAsInt());
+                throw ClientOptions.invalid(
+                        "the name of a property", finding, "only ASCII up to the value, and no UTF-16");
+            } else if (name.startsWith(OWN)) {
+                throw ClientOptions.invalid(name, value, "no such property exists");
+            } else {
+                log.debug("ignoring unknown property: {}", name);
             }
-            HiddenName hidden = HiddenName.in(key, value).orElse(null);
-            if (hidden != null && isKnown(hidden.name()) && given.getProperty(hidden.name()) == null) {
-                throw ClientOptions.invalid(hidden.name(), hidden.cause(), "UTF-8, with only ASCII up to the value");
-            }
-            if (key.startsWith(OWN)) {
-                throw ClientOptions.invalid(key, value, "no such property exists");
-            }
-            log.debug("ignoring unknown property: {}", key);
         }
         return known;
     }
@@ -207,31 +198,26 @@ public final class ClientProperties {
         return PROPERTIES.stream().anyMatch(property -> property.names.contains(name));
     }
 
-    /** A password is taken as it is. A path is left to {@link #path}. */
+    /** A password is taken as it is. */
     private static String value(String name, String value) {
-        if (name.equals("password")) {
-            return value;
-        }
-        if (PATHS.matcher(name).matches()) {
-            return value.strip();
-        }
-        String typed = TypedText.asUtf8(value);
-        String stripped = TypedText.strip(typed);
-        if (ADDRESSES.contains(name)) {
-            return TypedText.plain(TypedText.unquoted(typed));
-        }
-        return stripped.chars().allMatch(c -> c < 0x80) ? stripped : value.strip();
+        return name.equals("password") ? value : TypedText.strip(value);
     }
 
-    /** What exists under a name with quotes, a comment or an invisible character stays in use. */
-    private static Path path(String text) {
-        String meant = TypedText.unquotedPath(text);
-        // File, unlike Path, takes any name.
-        if (meant.equals(text) || meant.isEmpty() || new File(text).exists()) {
-            return Path.of(text);
+    /** File, unlike Path, takes any name. */
+    private static Path path(String name, String text) {
+        String meant = TypedText.unquoted(text);
+        if (!meant.equals(text) && !new File(text).exists()) {
+            throw ClientOptions.invalid(
+                    name, text, meant + ", without quotes or a comment; a path that really has them must exist");
         }
-        log.warn("using the path {} for {}, which does not exist", meant, TypedText.visible(text));
-        return Path.of(meant);
+        return Path.of(text);
+    }
+
+    private static String urlPart(String name, String text) {
+        if (!text.matches("[!-~&&[^\"'#]]*")) {
+            throw ClientOptions.invalid(name, TypedText.visible(text), "ASCII, without quotes, spaces or a comment");
+        }
+        return text;
     }
 
     private static void apply(RegistryClient client, String name, String value) {
@@ -284,7 +270,7 @@ public final class ClientProperties {
         String certificate = either(property, "registry.tls-certificate", mutual, NACOS_TLS + "certChainFile");
         String key = either(property, "registry.tls-key", mutual, NACOS_TLS + "certPrivateKey");
         if (!trust.isEmpty()) {
-            client.tlsTrust(path(trust));
+            client.tlsTrust(path("registry.tls-trust", trust));
         }
         if (certificate.isEmpty() != key.isEmpty()) {
             throw ClientOptions.invalid(
@@ -293,7 +279,7 @@ public final class ClientProperties {
                     "certificate and key, or neither");
         }
         if (!certificate.isEmpty()) {
-            client.tlsCertificate(path(certificate), path(key));
+            client.tlsCertificate(path("registry.tls-certificate", certificate), path("registry.tls-key", key));
         }
     }
 
@@ -303,7 +289,7 @@ public final class ClientProperties {
     }
 
     private static String endpointUrl(Map<String, String> properties) {
-        String endpoint = properties.getOrDefault("endpoint", "");
+        String endpoint = TypedText.plain(properties.getOrDefault("endpoint", ""));
         String host = endpoint.replaceFirst(":\\d+$", "");
         if (!Hosts.isValid(host)) {
             throw ClientOptions.invalid("endpoint", endpoint, "host or host:port");
@@ -318,7 +304,9 @@ public final class ClientProperties {
                 properties.getOrDefault("endpointClusterName", properties.getOrDefault("clusterName", "serverlist"));
         String context =
                 properties.getOrDefault("endpointContextPath", properties.getOrDefault("contextPath", "nacos"));
-        String url = "http://" + host + ":" + port + "/" + context.replaceAll("^/+|/+$", "") + "/" + list;
+        String url = "http://" + host + ":" + port + "/"
+                + urlPart("endpointContextPath", context).replaceAll("^/+|/+$", "") + "/"
+                + urlPart("endpointClusterName", list);
         String namespace = properties.getOrDefault("namespace", "");
         return namespace.isEmpty() ? url : url + "?namespace=" + namespace;
     }

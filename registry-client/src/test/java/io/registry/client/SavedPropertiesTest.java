@@ -27,10 +27,8 @@ class SavedPropertiesTest {
             strings = {
                 "\ufeffnamespace=prod",
                 "\ufeff# namespace=dev\r\nnamespace=prod",
-                "namespace=prod\u00a0",
-                "namespace=\u3000prod\u200b",
-                "\uff03namespace=dev\nnamespace=prod",
-                "\u00a0namespace=dev\nnamespace=prod"
+                "\ufeff#\u6ce8\u91ca\r\nnamespace=prod ",
+                "\ufeff\r\n# \u6ce8\u91ca\r\nnamespace=prod"
             })
     void theNamespaceIsReadFromBytesAndFromCharacters(String lines) throws IOException {
         String text = lines + "\nserverAddr=a";
@@ -43,13 +41,13 @@ class SavedPropertiesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            '\u00a0\u00a0\u00a0\u00a0password=hush' | UTF-8    | U+00A0
-            '\u00a0 \u00a0 password=hush'           | UTF-8    | U+00A0
-            pass\u200bword=hush                     | UTF-8    | U+200B
-            password\uff1dhush                      | UTF-8    | U+FF1D
-            '\u3000password=hush'                   | GBK      | U+00A1
-            password=hush                           | UTF-16   | UTF-16
-            password=hush                           | UTF-16LE | UTF-16
+            '\u00a0\u00a0password=hush'   | UTF-8    | U+00C2
+            '\u00a0 \u00a0 password=hush' | UTF-8    | U+00C2
+            pass\u200bword=hush           | UTF-8    | U+00E2
+            password\uff1dhush            | UTF-8    | U+00EF
+            '\u3000password=hush'         | GBK      | U+00A1
+            password=hush                 | UTF-16   | UTF-16
+            password=hush                 | UTF-16LE | U+0000
             """)
     void aHiddenNameIsRefusedWithoutItsValue(String line, String charset, String cause) throws IOException {
         Properties properties = load(line, Charset.forName(charset));
@@ -57,7 +55,7 @@ class SavedPropertiesTest {
 
         assertThatThrownBy(() -> options(properties))
                 .isInstanceOf(RegistryException.class)
-                .hasMessageStartingWith("password: ")
+                .hasMessageStartingWith("the name of a property: ")
                 .hasMessageContaining(cause)
                 .hasMessageNotContaining("hush");
     }
@@ -72,27 +70,44 @@ class SavedPropertiesTest {
                 "a:1\u3001b:\uff12"
             })
     void serversAreReadAsTyped(String list) throws IOException {
-        assertThat(options(load("serverAddr=" + list, UTF_8)).servers())
+        Properties decoded = new Properties();
+        decoded.load(new StringReader("serverAddr=" + list));
+
+        assertThat(options(decoded).servers())
                 .containsExactly(new ServerAddress("http", "a", 1), new ServerAddress("http", "b", 2));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            serverAddr=${SERVERS}      | serverAddr: ${SERVERS}
-            serverAddr=10.0.0.1.8848   | serverAddr: 10.0.0.1.8848
-            serverAddr=a\u200bb        | serverAddr: a<U+200B>b
-            endpoint=http://a          | endpoint: http://a
-            endpoint=a:70000           | endpoint: 70000
+            serverAddr=${SERVERS}                   | serverAddr: ${SERVERS}
+            serverAddr=10.0.0.1.8848                | serverAddr: 10.0.0.1.8848
+            serverAddr=a\\u200bb                    | serverAddr: a<U+200B>b
+            serverAddr=a\uff1a1                     | serverAddr: a\u00ef\u00bc<U+009A>1
+            endpoint=http://a                       | endpoint: http://a
+            endpoint=a:70000                        | endpoint: 70000
+            endpoint="e"                            | endpoint: "e"
+            endpoint=e~endpointPort=9 # proxy       | endpointPort: 9 # proxy
+            endpoint=e~clusterName=list\u00a0       | endpointClusterName: list\u00c2
+            endpoint=e~endpointContextPath=c # ours | endpointContextPath: c # ours
+            contextPath="/nacos"                    | contextPath: "/nacos"
             """)
-    void textThatCanBeNoAddressIsRefused(String line, String message) {
+    void textThatCanBeNoAddressIsRefused(String lines, String message) {
+        String line = lines.replace('~', '\n');
+
         assertThatThrownBy(() -> options(load(line, UTF_8))).hasMessageStartingWith(message + " (expected: ");
     }
 
+    @Test
+    void aNamespaceWithAMisreadSpaceIsRefused() {
+        assertThatThrownBy(() -> options(load("serverAddr=a\nnamespace=prod\u00a0", UTF_8)))
+                .isInstanceOf(RegistryException.class)
+                .hasMessageContaining("namespace");
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {"endpoint=e \nendpointPort=9 ", "endpoint=e\uff1a9", "endpoint=\"e\"\nendpointPort=9 # proxy"})
+    @ValueSource(strings = {"endpoint=e \nendpointPort=9 ", "endpoint=e\\uff1a9"})
     void thePartsOfAnEndpointAreStripped(String lines) throws IOException {
-        String text = lines + "\nendpointContextPath=/c/ \nendpointClusterName=list\u00a0\n";
+        String text = lines + "\nendpointContextPath=/c/ \nendpointClusterName=list\\u00a0\n";
 
         assertThat(options(load(text, UTF_8)).endpoint()).isEqualTo("http://e:9/c/list");
     }
@@ -111,18 +126,16 @@ class SavedPropertiesTest {
     }
 
     @Test
-    void aPathLosesItsCommentUnlessItExistsWithIt(@TempDir Path directory) throws IOException {
+    void aPathWithACommentIsRefusedUnlessItExistsWithIt(@TempDir Path directory) throws IOException {
         Path commented = directory.resolve("cache #2");
         Properties properties = load("serverAddr=a", UTF_8);
         properties.setProperty("registry.cache-directory", commented.toString());
-        assertThat(options(properties).cacheDirectory()).isEqualTo(directory.resolve("cache"));
+        assertThatThrownBy(() -> options(properties))
+                .hasMessageContainingAll("registry.cache-directory", "expected: " + directory.resolve("cache") + ",");
 
         Files.createDirectory(commented);
 
         assertThat(options(properties).cacheDirectory()).isEqualTo(commented);
-        properties.setProperty(
-                "registry.cache-directory", commented.resolve("new").toString());
-        assertThat(options(properties).cacheDirectory()).isEqualTo(commented.resolve("new"));
     }
 
     @Test

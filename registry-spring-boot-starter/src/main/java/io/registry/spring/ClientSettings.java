@@ -169,7 +169,7 @@ final class ClientSettings {
 
     private void servers(RegistryClientProperties client, ClientOptionProperties options) {
         if (isSet("endpoint")) {
-            endpoint(TypedText.strip(TypedText.plain(TypedText.asUtf8(options.endpoint()))));
+            endpoint(TypedText.strip(TypedText.plain(options.endpoint())));
         }
         if (isSet("server-addr") || value("endpoint").isEmpty()) {
             overridable("server-addr", "serverAddr", client.serverAddr());

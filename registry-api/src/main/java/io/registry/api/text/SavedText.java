@@ -2,7 +2,6 @@ package io.registry.api.text;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +42,6 @@ public final class SavedText {
     public static boolean isMarked(byte[] content) {
         return utf16(content) != null
                 || (content.length >= 3 && at(content, 0) == 0xEF && at(content, 1) == 0xBB && at(content, 2) == 0xBF);
-    }
-
-    /** Returns whether the content is valid UTF-8, as ASCII is. */
-    public static boolean isUtf8(byte[] content) {
-        return Arrays.equals(new String(content, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8), content);
     }
 
     /** Detects UTF-16 by the byte-order mark or a zero byte in the first character; null if it has neither. */

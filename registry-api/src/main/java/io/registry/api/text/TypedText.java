@@ -1,11 +1,7 @@
 package io.registry.api.text;
 
-import java.io.File;
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Removes what typing and pasting add to a value: invisible characters, full-width forms, quotes and comments. */
 public final class TypedText {
@@ -36,18 +32,6 @@ public final class TypedText {
                         : COMMENT.matcher(strip(text)).replaceFirst(""));
     }
 
-    /** As {@link #unquoted}, but a {@code #} in the name of an existing directory above the path starts no comment. */
-    public static String unquotedPath(String text) {
-        String whole = text.strip();
-        String cut = unquoted(whole);
-        // File, unlike Path, takes any name.
-        boolean literal = !cut.isEmpty()
-                && whole.startsWith(cut)
-                && Stream.iterate(new File(whole).getParentFile(), Objects::nonNull, File::getParentFile)
-                        .anyMatch(above -> above.getPath().length() > cut.length() && above.exists());
-        return literal ? whole : cut;
-    }
-
     /**
      * Replaces full-width forms, Chinese punctuation and all kinds of spaces with those of ASCII. Not for paths and
      * passwords, which may contain any of them.
@@ -72,13 +56,5 @@ public final class TypedText {
         return HARD_TO_SEE
                 .matcher(text)
                 .replaceAll(each -> "<U+%04X>".formatted(each.group().codePointAt(0)));
-    }
-
-    /** Undoes the reading of UTF-8 as ISO-8859-1, which {@code Properties.load} does. Other text is unchanged. */
-    public static String asUtf8(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
-        return text.chars().allMatch(c -> c <= 0xFF) && SavedText.isUtf8(bytes)
-                ? new String(bytes, StandardCharsets.UTF_8)
-                : text;
     }
 }

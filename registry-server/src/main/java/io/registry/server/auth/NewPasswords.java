@@ -17,13 +17,9 @@ public final class NewPasswords {
         return SavedText.stripBom(text).trim();
     }
 
-    /**
-     * Returns the rule of length or form that a password breaks. {@link KnownSecrets} tells whether it is a secret.
-     *
-     * @param length its characters, as its source counts them
-     */
-    public static Optional<String> brokenRule(String password, int length) {
-        if (length < LENGTH_MIN) {
+    /** Returns the rule of length or form that a password breaks. {@link KnownSecrets} tells whether it is a secret. */
+    public static Optional<String> brokenRule(String password) {
+        if (password.length() < LENGTH_MIN) {
             return Optional.of("at least " + LENGTH_MIN + " characters");
         }
         if (password.getBytes(StandardCharsets.UTF_8).length > Passwords.BYTES_MAX) {

@@ -1,7 +1,6 @@
 package io.registry.server.raft;
 
 import io.registry.server.core.member.ClusterMember;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +21,6 @@ public record RaftConfig(
         long diskReserve,
         int entriesPerSnapshot,
         @Nullable GroupConfig group) {
-
-    /** Returns whether a directory holds the log of a cluster of this name. */
-    public static boolean hasLog(Path directory, String cluster) {
-        return Files.exists(RaftMember.directory(directory, cluster));
-    }
 
     RaftConfig announcing(ClusterMember published, GroupConfig among) {
         return new RaftConfig(directory, cluster, published, diskReserve, entriesPerSnapshot, among);

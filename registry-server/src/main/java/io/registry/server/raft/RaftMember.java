@@ -188,11 +188,7 @@ final class RaftMember implements AutoCloseable {
     }
 
     static Path directory(RaftConfig config) {
-        return directory(config.directory(), config.cluster());
-    }
-
-    static Path directory(Path parent, String cluster) {
-        return parent.resolve(groupId(cluster).getUuid().toString());
+        return config.directory().resolve(groupId(config.cluster()).getUuid().toString());
     }
 
     /** Returns the directories that hold a log, under any cluster name. */

@@ -57,10 +57,9 @@ public record AccessSettings(
         String password = settings.password(ADMIN_PASSWORD);
         // A known text never becomes the password, so its length must not fail a later start.
         if (!password.isEmpty() && KnownSecrets.finding(password).isEmpty()) {
-            NewPasswords.brokenRule(password, settings.latin1Length(ADMIN_PASSWORD))
-                    .ifPresent(rule -> {
-                        throw settings.refusal(ADMIN_PASSWORD, "***", rule);
-                    });
+            NewPasswords.brokenRule(password).ifPresent(rule -> {
+                throw settings.refusal(ADMIN_PASSWORD, "***", rule);
+            });
         }
         settings.refuseKnown(
                 KEYS,

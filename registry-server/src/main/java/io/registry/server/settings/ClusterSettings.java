@@ -13,7 +13,6 @@ import io.registry.server.core.member.MemberNames;
 import io.registry.server.net.PeerSecret;
 import io.registry.server.net.SocketTls;
 import io.registry.server.raft.GroupConfig;
-import io.registry.server.raft.RaftConfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -59,8 +58,7 @@ public record ClusterSettings(
                     + " docs/changing-secrets.md#the-cluster-secret";
 
     static ClusterSettings read(Settings settings, InetAddress address, int port, Path dataDir) {
-        String name = settings.shared(
-                "registry.cluster.name", "registry", text -> RaftConfig.hasLog(dataDir.resolve("raft"), text));
+        String name = settings.shared("registry.cluster.name", "registry");
         String members = TypedText.plain(settings.text(MEMBERS, ""));
         String file = Objects.toString(settings.optionalPath(FILE, "a file"), "");
         String dns = TypedText.plain(settings.text(DNS, ""));

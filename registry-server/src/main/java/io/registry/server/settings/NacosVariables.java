@@ -150,7 +150,7 @@ final class NacosVariables {
     /** The image itself sets our directory. It gives way only to a volume of Nacos, and only while it holds no data. */
     private static void data(Translation nacos, Machine machine, Optional<String> database) {
         if (!nacos.value(DATA_DIR).equals(OUR_DATA)) {
-            String own = new File(TypedText.unquotedPath(nacos.value(DATA_DIR))).getAbsolutePath();
+            String own = new File(nacos.value(DATA_DIR)).getAbsolutePath();
             if (database.isPresent() && machine.volume(own) != Machine.Volume.LASTING) {
                 throw noVolume(database.get(), own);
             }

@@ -1,6 +1,5 @@
 package io.registry.server.settings;
 
-import io.registry.api.text.HiddenName;
 import io.registry.api.text.SavedText;
 import io.registry.api.text.TypedText;
 import io.registry.server.auth.KnownSecrets;
@@ -27,14 +26,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -52,10 +53,11 @@ import org.springframework.util.unit.DataSize;
  * <p>Names are compared ignoring case and dashes, and for environment variables also dots: {@code
  * REGISTRY_GRPC_SDK_PORT} and {@code REGISTRY_GRPC_SDKPORT} both mean {@code registry.grpc.sdk-port}.
  *
- * <p>White space around a value is no part of it, and choices ignore case.
+ * <p>White space around a value is no part of it, and choices ignore case. Nothing else is repaired: what cannot be read
+ * is refused.
  *
- * <p>It takes the place of {@code @ConfigurationProperties}, which cannot give such errors. An unknown name also fails
- * the start in a file, but only warns in the environment, and Nacos's variables are translated in the same pass.
+ * <p>It takes the place of Spring's {@code Binder}, whose errors quote values, and which accepts fewer spellings of a
+ * variable. An unknown name fails the start in a file, but only warns in the environment.
  *
  * <p><b>Threading</b>: one thread, at the start.
  */
@@ -85,12 +87,20 @@ public final class Settings {
     /** The shell's {@code ${NAME:?message}}, whose message Spring would take for a default. */
     private static final Pattern OF_A_SHELL = Pattern.compile("\\$\\{(\\w+):\\?");
 
+    /** Other programs' variables may have any name. */
+    private static final Pattern FOR_US = Pattern.compile("(?is)\\W*(registry|server|nacos)[._].*");
+
     /**
-     * One value. A lower precedence number wins.
+     * One value.
      *
-     * @param latin1 the value as version 0.1 read it; see {@link PropertyFiles#asLatin1}
+     * @param undecoded whether it stands for bytes that could not be decoded
+     * @param earlier see {@link EarlierReading}
      */
-    private record Given(String name, String value, String latin1, String origin, int precedence) {
+    private record Given(String name, String value, String origin, boolean undecoded, Supplier<String> earlier) {
+
+        Given(String name, String value, String origin) {
+            this(name, value, origin, false, () -> value);
+        }
 
         String stripped() {
             return TypedText.strip(value);
@@ -105,16 +115,16 @@ public final class Settings {
         }
     }
 
-    private final Map<String, Given> byDots = new TreeMap<>();
-    private final Map<String, Given> byLetters = new TreeMap<>();
+    /** In the order of precedence. A property is kept by its {@link #dots}, a variable by its {@link #letters}. */
+    private final Map<String, Given> ours = new LinkedHashMap<>();
+
     private final Map<String, Given> others = new TreeMap<>();
-    private final Map<HiddenName, Given> hidden = new LinkedHashMap<>();
     private final Set<String> arguments = new HashSet<>();
     private final Set<String> inPlaceholders = new HashSet<>();
     private final Map<String, String> read = new LinkedHashMap<>();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, String> variables = new HashMap<>();
-    private final Map<String, String> translated = new LinkedHashMap<>();
+    private final Map<String, Translation.Value> translated = new LinkedHashMap<>();
     private final NacosSettings nacos = new NacosSettings();
     private final Set<String> doubts = new LinkedHashSet<>();
     private final Set<String> placeholders = new LinkedHashSet<>();
@@ -122,67 +132,66 @@ public final class Settings {
     public static Settings of(ConfigurableEnvironment environment) {
         Settings settings = new Settings();
         PropertyFiles.decodeTrees(environment);
-        PropertyResolver earlier = PropertyFiles.asLatin1(environment);
-        int precedence = 0;
         for (PropertySource<?> source : environment.getPropertySources()) {
-            precedence++;
             if (source.getSource() instanceof Translation translation) {
                 settings.adopt(translation);
-            }
-            if (!(source instanceof EnumerablePropertySource<?> listed)) {
-                continue;
-            }
-            boolean isVariables = listed instanceof SystemEnvironmentPropertySource;
-            for (String name : listed.getPropertyNames()) {
-                Object value = listed.getProperty(name);
-                if (listed instanceof CommandLinePropertySource<?>) {
-                    settings.arguments.add(dots(name));
-                }
-                if (value == null) {
-                    continue;
-                }
-                PLACEHOLDER
-                        .matcher(value.toString())
-                        .results()
-                        .forEach(found -> settings.inPlaceholders.add(dots(found.group(1))));
-                String origin = isVariables
-                        ? "environment variable " + SecretText.upToSeparator(name)
-                        : PropertyFiles.origin(listed, name);
-                Object before = Objects.requireNonNullElse(
-                        PropertyFiles.asLatin1(listed).getProperty(name), value);
-                String text =
-                        PropertyFiles.isUtf16(before) ? value.toString() : resolve(environment, value, name, origin);
-                String misread = resolve(earlier, before, name, origin);
-                boolean same = text.chars().allMatch(c -> c < 0x80) && !PropertyFiles.isMisreadFile(misread);
-                String latin1 = same ? text : misread;
-                Given given = new Given(name, SavedText.stripBom(text), SavedText.stripBom(latin1), origin, precedence);
-                if (PropertyFiles.isGuessed(listed, name)) {
-                    settings.doubt(
-                            SecretText.unknownName(name),
-                            given,
-                            "neither UTF-8 nor UTF-16, so read as ISO-8859-1, which garbles GBK",
-                            "a file in UTF-8");
-                }
-                settings.add(given, listed.getName(), isVariables);
+            } else if (source instanceof EnumerablePropertySource<?> listed) {
+                Stream.of(listed.getPropertyNames())
+                        .filter(name -> source.getProperty(name) != null)
+                        .forEach(name -> settings.collect(environment, source, name));
             }
         }
         return settings;
     }
 
-    private static boolean mayBeSecret(String name) {
+    private void collect(ConfigurableEnvironment environment, PropertySource<?> source, String name) {
+        String raw = String.valueOf(source.getProperty(name));
+        boolean variable = source instanceof SystemEnvironmentPropertySource;
+        boolean file = source instanceof OriginTrackedMapPropertySource;
+        boolean argument = source instanceof CommandLinePropertySource<?>;
+        String origin = variable
+                ? "environment variable " + SecretText.upToSeparator(name)
+                : PropertyFiles.origin(source, name);
+        if (file || argument || FOR_US.matcher(name).matches()) {
+            checkName(name, raw, origin);
+        }
+        if (argument) {
+            arguments.add(dots(name));
+        }
+        PLACEHOLDER.matcher(raw).results().forEach(found -> inPlaceholders.add(dots(found.group(1))));
+        String value = SavedText.stripBom(resolve(environment, raw, name, origin));
+        Supplier<String> earlier = () -> SavedText.stripBom(EarlierReading.of(environment, source, name));
+        // In a file, these characters were written as escapes.
+        boolean undecoded = isUndecoded(value) && !(file && isUndecoded(raw));
+        add(new Given(name, value, origin, undecoded, earlier), source.getName(), variable);
+    }
+
+    /** A setting with such a name would be ignored in silence. An indented comment or blank line is no setting. */
+    private static void checkName(String name, String value, String origin) {
+        OptionalInt strange = name.codePoints().filter(c -> c < ' ' || c > '~').findFirst();
+        if (strange.isPresent()
+                && !TypedText.strip(TypedText.plain(name + value)).matches("(?s)([#!].*)?")) {
+            String shown = FOR_US.matcher(name).matches() ? SecretText.unknownName(TypedText.strip(name)) : "a name";
+            throw new StartupException("%s: has the character U+%04X (expected: only ASCII up to the value; from %s)"
+                    .formatted(shown, strange.getAsInt(), origin));
+        }
+    }
+
+    private static boolean isUndecoded(String text) {
+        return text.contains("\0") || text.contains("\ufffd");
+    }
+
+    static boolean mayBeSecret(String name) {
         return name.toLowerCase(Locale.ROOT).matches(".*(secret|password|token|notif).*");
     }
 
-    private static String resolve(PropertyResolver resolver, Object value, String name, String origin) {
+    static String resolve(PropertyResolver resolver, String value, String name, String origin) {
         if (mayBeSecret(name)
-                && OF_A_SHELL
-                        .matcher(value.toString())
-                        .results()
-                        .anyMatch(found -> !resolver.containsProperty(found.group(1)))) {
-            return value.toString();
+                && OF_A_SHELL.matcher(value).results().anyMatch(found -> !resolver.containsProperty(found.group(1)))) {
+            return value;
         }
         try {
-            return resolver.resolvePlaceholders(value.toString());
+            return resolver.resolvePlaceholders(value);
         } catch (PlaceholderResolutionException e) {
             // Its message quotes the values.
             throw new StartupException(SecretText.unknownName(name)
@@ -196,7 +205,7 @@ public final class Settings {
             for (String name : ((EnumerablePropertySource<?>) document).getPropertyNames()) {
                 String value = String.valueOf(document.getProperty(name));
                 if (OF_SPRING.matcher(name).matches() && SecretText.hasSecretLine(value)) {
-                    Given given = new Given(name, value, value, PropertyFiles.origin(document, name), 0);
+                    Given given = new Given(name, value, PropertyFiles.origin(document, name));
                     throw refusal(SecretText.unknownName(name), value, LINE_BREAK, given);
                 }
             }
@@ -207,8 +216,7 @@ public final class Settings {
     /** Collects the given properties, as if from one file. */
     static Settings of(Map<String, String> properties) {
         Settings settings = new Settings();
-        properties.forEach(
-                (name, value) -> settings.add(new Given(name, value, value, "properties", 0), "properties", false));
+        properties.forEach((name, value) -> settings.add(new Given(name, value, "properties"), "properties", false));
         return settings;
     }
 
@@ -226,10 +234,7 @@ public final class Settings {
     }
 
     private void adopt(Translation translation) {
-        translation.settings().forEach((name, value) -> {
-            byDots.put(dots(name), new Given(name, value.text(), value.text(), value.origin(), 0));
-            translated.put(name, value.origin());
-        });
+        translated.putAll(translation.settings());
         if (!translation.used().isEmpty()) {
             nacos.allBut(translation.used());
         }
@@ -243,12 +248,16 @@ public final class Settings {
 
     /** The settings that come from Nacos's variables or files, with the names of those. */
     public Map<String, String> translated() {
-        return Collections.unmodifiableMap(translated);
+        Map<String, String> origins = new LinkedHashMap<>();
+        translated.forEach((name, value) -> origins.put(name, value.origin()));
+        return origins;
     }
 
     /** Returns a setting's name for an error, with the variable of Nacos that it comes from. */
     public String label(String name) {
-        return translated.containsKey(name) ? name + " (from " + translated.get(name) + ")" : name;
+        return translated.containsKey(name)
+                ? name + " (from " + translated.get(name).origin() + ")"
+                : name;
     }
 
     /** Returns a value for a log line: shortened, and without control characters or a secret that has slipped into it. */
@@ -258,11 +267,6 @@ public final class Settings {
     }
 
     private void add(Given given, String source, boolean variable) {
-        Optional<HiddenName> meant = HiddenName.in(given.name(), given.value());
-        if (meant.isPresent()) {
-            hidden.putIfAbsent(meant.get(), given);
-            return;
-        }
         String lower = given.name().toLowerCase(Locale.ROOT);
         if (variable || lower.startsWith("nacos.")) {
             variables.putIfAbsent(given.name(), given.value());
@@ -275,16 +279,16 @@ public final class Settings {
             return;
         }
         if (variable) {
-            boolean ours =
+            boolean own =
                     lower.startsWith("registry_") || lower.equals("server_port") || lower.equals("server_address");
             // The shell that starts a server may also run commands.
-            if (ours
+            if (own
                     && !lower.equalsIgnoreCase(TransferCommand.REMOTE_PASSWORD)
                     && !lower.toUpperCase(Locale.ROOT).startsWith(ServerOptions.VARIABLES)) {
-                byLetters.putIfAbsent(letters(lower), given);
+                ours.putIfAbsent(letters(lower), given);
             }
         } else if (lower.startsWith(PREFIX) || lower.equals("server.port") || lower.equals("server.address")) {
-            byDots.putIfAbsent(dots(lower), given);
+            ours.putIfAbsent(dots(lower), given);
         } else {
             others.putIfAbsent(dots(lower), given);
         }
@@ -331,66 +335,48 @@ public final class Settings {
     }
 
     int integer(String name, int fallback, int min, int max) {
-        Given given = take(name, String.valueOf(fallback));
-        if (given == null) {
-            if (!inside(fallback, min, max)) {
-                // Only the ports that follow the HTTP port have such defaults.
-                String cause = translated.containsKey("server.port") ? ", after " + label("server.port") : "";
-                throw refusal(name, fallback + " by default" + cause, range(min, max), null);
-            }
-            return fallback;
+        String rule = "a whole number from " + min + " to " + max;
+        int value = bounded(name, String.valueOf(fallback), Integer::valueOf, min, max, rule)
+                .orElse(fallback);
+        if (value < min || value > max) {
+            // Only the ports that follow the HTTP port have such defaults.
+            String cause = translated.containsKey("server.port") ? ", after " + label("server.port") : "";
+            throw refusal(name, fallback + " by default" + cause, rule, null);
         }
-        try {
-            int value = Integer.parseInt(given.stripped());
-            if (inside(value, min, max)) {
-                return value;
-            }
-        } catch (NumberFormatException e) {
-            // refused below, like a number out of bounds
-        }
-        throw refusal(name, given.value(), range(min, max), given);
+        return value;
     }
 
     /** A bare number is in milliseconds. */
     Duration duration(String name, Duration fallback, Duration min, Duration max) {
-        Given given = take(name, brief(fallback));
-        if (given == null) {
-            return fallback;
-        }
-        try {
-            Duration value = DurationStyle.detectAndParse(given.stripped());
-            if (value.compareTo(min) >= 0 && value.compareTo(max) <= 0) {
-                return value;
-            }
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            // refused below, like a time out of bounds
-        }
-        throw refusal(
-                name,
-                given.value(),
-                "a time from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback),
-                given);
+        String rule = "a time from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback);
+        return bounded(name, brief(fallback), DurationStyle::detectAndParse, min, max, rule)
+                .orElse(fallback);
     }
 
     /** A bare number is in bytes. */
     int bytes(String name, DataSize fallback, DataSize min, DataSize max) {
-        Given given = take(name, brief(fallback));
+        String rule = "a size from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback);
+        Function<String, DataSize> parser = text -> DataSize.parse(text.toUpperCase(Locale.ROOT));
+        return Math.toIntExact(bounded(name, brief(fallback), parser, min, max, rule)
+                .orElse(fallback)
+                .toBytes());
+    }
+
+    private <T extends Comparable<T>> Optional<T> bounded(
+            String name, String fallback, Function<String, T> parser, T min, T max, String rule) {
+        Given given = take(name, fallback);
         if (given == null) {
-            return Math.toIntExact(fallback.toBytes());
+            return Optional.empty();
         }
         try {
-            DataSize value = DataSize.parse(given.stripped().toUpperCase(Locale.ROOT));
+            T value = parser.apply(given.stripped());
             if (value.compareTo(min) >= 0 && value.compareTo(max) <= 0) {
-                return Math.toIntExact(value.toBytes());
+                return Optional.of(value);
             }
         } catch (IllegalArgumentException | ArithmeticException e) {
-            // refused below, like a size out of bounds
+            // refused below, like a value out of bounds
         }
-        throw refusal(
-                name,
-                given.value(),
-                "a size from " + brief(min) + " to " + brief(max) + ", such as " + brief(fallback),
-                given);
+        throw refusal(name, given.value(), rule, given);
     }
 
     boolean bool(String name, boolean fallback) {
@@ -399,24 +385,16 @@ public final class Settings {
 
     /** The default need not be among the choices; it then stands for "not set". */
     String choice(String name, String fallback, List<String> choices) {
-        Given given = take(name, fallback);
-        if (given == null) {
-            return fallback;
-        }
-        String value = given.stripped().toLowerCase(Locale.ROOT);
-        if (!choices.contains(value)) {
-            throw refusal(name, given.value(), String.join(" or ", choices), given);
+        String value = text(name, fallback).toLowerCase(Locale.ROOT);
+        if (isSet(name) && !choices.contains(value)) {
+            throw refusal(name, value, String.join(" or ", choices));
         }
         return value;
     }
 
     /** Splits at commas, also full-width ones, and trims the items. */
     List<String> list(String name, List<String> fallback) {
-        Given given = take(name, String.join(",", fallback));
-        if (given == null) {
-            return fallback;
-        }
-        return Arrays.stream(given.value().split("[,\uff0c]", -1))
+        return Arrays.stream(text(name, String.join(",", fallback)).split("[,\uff0c]", -1))
                 .map(TypedText::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
@@ -440,86 +418,51 @@ public final class Settings {
 
     /** Returns an empty string if it is not set. */
     String userName(String name) {
-        Given given = take(name, "");
-        if (given == null) {
-            return "";
-        }
-        doubtQuotes(name, given);
-        return given.stripped();
+        return withQuotes(name, text(name, ""));
     }
 
     /** Returns an empty string if it is not set. Other white space than that of ASCII is part of a password. */
     String password(String name) {
-        Given given = take(name, "");
-        return given == null ? "" : literal(name, given);
+        return literal(name, "");
     }
 
-    /**
-     * Returns a text that must be equal on all members. It is read as version 0.1 read it: otherwise an upgraded member
-     * would be locked out of its cluster and its Raft log.
-     */
+    /** Returns a text that must be equal on all members, and so also on those of 1.7.0. */
     String shared(String name, String fallback) {
-        return shared(name, fallback, text -> false);
-    }
-
-    /** {@code hasData} tells whether data is stored under a text. */
-    String shared(String name, String fallback, Predicate<String> hasData) {
-        Given given = take(name, fallback, each -> hasData.test(each.latin1().trim()));
-        if (given == null) {
-            return fallback;
+        String value = literal(name, fallback);
+        Given given = find(name);
+        String earlier =
+                given == null ? value : NewPasswords.trimmed(given.earlier().get());
+        if (!earlier.equals(value)) {
+            String rule = EarlierReading.advice(name, earlier) + "; in a new cluster, ASCII without a byte-order mark";
+            throw new StartupException(describe(name, "1.7.0 read it in another encoding", rule));
         }
-        if (given.latin1().equals(given.value())) {
-            return literal(name, given);
-        }
-        String reading = "UTF-8, read as ISO-8859-1";
-        String remedy = "\\u escapes or a byte-order mark";
-        if (given.latin1().contains("\0")) {
-            reading = "UTF-16, read as UTF-8";
-            remedy = "UTF-8";
-        } else if (PropertyFiles.isMisreadFile(given.latin1())) {
-            reading = "read in the encoding of the locale";
-            remedy = "ASCII without a byte-order mark";
-        }
-        doubt(
-                name,
-                given,
-                reading + " so that existing clusters keep it",
-                "the same file on all members; in a new cluster, " + remedy);
-        return given.latin1().trim();
-    }
-
-    private String literal(String name, Given given) {
-        String value = NewPasswords.trimmed(given.value());
-        if (NewPasswords.hasInvisibleEnd(value)) {
-            doubt(name, given, "begins or ends with an invisible character, which counts", "none");
-        }
-        doubtQuotes(name, given);
         return value;
     }
 
-    private void doubtQuotes(String name, Given given) {
-        if (NewPasswords.hasQuotes(given.value())) {
-            doubt(
-                    name,
-                    given,
-                    "has quotes or a comment, which count as part of the value",
-                    "none, unless that is meant");
+    private String literal(String name, String fallback) {
+        Given given = take(name, fallback);
+        String value = given == null ? fallback : NewPasswords.trimmed(given.value());
+        if (NewPasswords.hasInvisibleEnd(value)) {
+            doubt(name, "begins or ends with an invisible character, which counts", "none");
         }
+        return withQuotes(name, value);
+    }
+
+    private String withQuotes(String name, String value) {
+        if (NewPasswords.hasQuotes(value)) {
+            doubt(name, "has quotes or a comment, which count as part of the value", "none, unless that is meant");
+        }
+        return value;
     }
 
     /** Adds a warning about a setting that is set. */
     void doubt(String name, String finding, String rule) {
-        doubt(name, Objects.requireNonNull(find(name)), finding, rule);
+        doubts.add(describe(name, finding, rule));
     }
 
-    private void doubt(String name, Given given, String finding, String rule) {
-        doubts.add(name + ": " + finding + " (expected: " + rule + "; from " + given.origin() + ")");
-    }
-
-    /** Returns the length of a value as version 0.1 counted it, so that what passed a minimum then still does. */
-    int latin1Length(String name) {
-        Given given = find(name);
-        return given == null ? 0 : given.latin1().trim().length();
+    private String describe(String name, String finding, String rule) {
+        String origin = Objects.requireNonNull(find(name)).origin();
+        return name + ": " + finding + " (expected: " + rule + "; from " + origin + ")";
     }
 
     boolean isSet(String name) {
@@ -528,76 +471,47 @@ public final class Settings {
 
     /** Returns a directory, not necessarily an existing one. */
     Path directory(String name, String fallback) {
-        Given given = take(name, fallback, Settings::exists);
-        if (given != null && given.stripped().isEmpty()) {
-            throw refusal(name, given.value(), "a directory", given);
+        if (text(name, fallback).isEmpty()) {
+            throw refusal(name, "", "a directory");
         }
-        return given == null ? Path.of(fallback) : path(name, given, "a directory");
+        return path(name, fallback, "a directory");
     }
 
     /** Returns null if the setting is absent or blank. */
     @Nullable
     Path optionalPath(String name, String rule) {
-        Given given = take(name, "", Settings::exists);
-        return given == null || given.stripped().isEmpty() ? null : path(name, given, rule);
+        return text(name, "").isEmpty() ? null : path(name, "", rule);
     }
 
-    private static boolean exists(Given path) {
-        return Stream.of(path.latin1(), path.latin1().trim(), path.stripped(), TypedText.unquotedPath(path.value()))
-                .anyMatch(name -> new File(name).exists());
-    }
-
-    /**
-     * Earlier versions kept white space, quotes and comments, and misread UTF-8. What exists under such a name holds
-     * data, and stays in use.
-     */
-    private Path path(String name, Given given, String rule) {
-        String meant = meantPath(name, given);
-        if (meant.isEmpty() && !new File(given.stripped()).exists()) {
-            throw refusal(name, given.value(), rule, given);
-        }
-        for (String earlier : List.of(given.latin1(), given.latin1().trim(), given.stripped())) {
-            // File, unlike Path, takes a name that the locale cannot encode.
-            // Windows drops a final space, so it would take the meant path for this one.
-            boolean impossible = File.separatorChar == '\\' && earlier.endsWith(" ");
-            if (!earlier.equals(meant) && !impossible && new File(earlier).exists()) {
-                String remedy = new File(meant).exists()
-                        ? ", which exists too; stop the server, and keep only the right one, under this name"
-                        : "; stop the server and rename it";
-                doubts.add(name + ": using \"" + earlier.replaceAll("\\p{Cc}", "?") + "\", which exists (expected: \""
-                        + meant + "\"" + remedy + "; from " + given.origin() + ")");
-                return path(name, earlier, given, rule);
+    /** File, unlike Path, takes a name that the locale cannot encode. */
+    private Path path(String name, String fallback, String rule) {
+        String text = text(name, fallback);
+        Given given = find(name);
+        String earlier = given == null ? text : given.earlier().get();
+        // 1.7.0 preferred these names, if they exist. Windows drops a final space itself. This goes in 2.1.0.
+        for (String used : List.of(File.separatorChar == '/' ? earlier : earlier.trim(), earlier.trim())) {
+            if (!used.equals(text) && new File(used).exists()) {
+                // The slash keeps white space at the end.
+                String whole = new File(used).getAbsolutePath().replace(File.separatorChar, '/') + "/";
+                String remedy = EarlierReading.advice(name, whole) + "; or that path renamed to " + shown(text);
+                throw new StartupException(describe(name, "1.7.0 used another spelling, which exists", remedy));
             }
         }
-        if (!meant.equals(given.stripped())) {
-            doubt(
-                    name,
-                    given,
-                    "using " + meant + " for " + given.stripped(),
-                    "no quotes and no comment, or a path that exists");
+        if (NewPasswords.hasQuotes(text) && !new File(text).exists()) {
+            String meant = shown(TypedText.unquoted(text).replace(File.separatorChar, '/'));
+            String remedy = (meant.isEmpty() ? rule : meant) + "; a path that really has them must exist";
+            throw new StartupException(describe(name, "has quotes or a comment", remedy));
         }
-        return path(name, meant, given, rule);
-    }
-
-    /** A {@code #} starts no comment in an argument. */
-    private String meantPath(String name, Given given) {
-        String whole = given.stripped();
-        String cut = TypedText.unquotedPath(whole);
-        return arguments.contains(dots(name)) && !cut.isEmpty() && whole.startsWith(cut) ? whole : cut;
-    }
-
-    private static Path path(String name, String text, Given given, String rule) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
             boolean ascii = text.chars().allMatch(c -> c < 0x80);
-            throw refusal(name, text, ascii ? rule : rule + " that the locale can name, as with LC_ALL=C.UTF-8", given);
+            throw refusal(name, text, ascii ? rule : rule + " that the locale can name, as with LC_ALL=C.UTF-8");
         }
     }
 
     InetAddress address(String name, String fallback) {
-        Given given = take(name, fallback);
-        String value = given == null ? fallback : given.stripped();
+        String value = text(name, fallback);
         try {
             if (!value.isEmpty()) {
                 return InetAddress.getByName(value);
@@ -605,7 +519,7 @@ public final class Settings {
         } catch (UnknownHostException e) {
             // refused below, like a blank
         }
-        throw refusal(name, value, OWN_ADDRESS, given);
+        throw refusal(name, value, OWN_ADDRESS);
     }
 
     /** The error for a value that is valid by itself but conflicts with another. */
@@ -618,18 +532,8 @@ public final class Settings {
      * have REGISTRY_* variables for other products.
      */
     void refuseUnknown() {
-        // To apply such a line would move the data of a server that has run without it.
-        hidden.forEach((meant, given) -> {
-            String key = dots(meant.name());
-            boolean indented = TypedText.strip(given.name()).equals(meant.name());
-            if (key.startsWith(PREFIX)
-                    || !isUnread(key)
-                    || (indented && !nearest(key).isEmpty())) {
-                throw new StartupException(describe(meant, given));
-            }
-        });
-        byDots.forEach((key, given) -> {
-            if (isUnread(key)) {
+        new TreeMap<>(ours).forEach((key, given) -> {
+            if (key.contains(".") && isUnread(key)) {
                 throw new StartupException(unknown(given, nearest(key)));
             }
         });
@@ -637,7 +541,7 @@ public final class Settings {
 
     /** Rejects the unread properties under a prefix whose names follow a rule, instead of coming from a fixed list. */
     void refuseUnknownUnder(String prefix, String rule) {
-        byDots.forEach((key, given) -> {
+        new TreeMap<>(ours).forEach((key, given) -> {
             if (key.startsWith(dots(prefix)) && isUnread(key) && nearest(key).isEmpty()) {
                 throw refusal(SecretText.unknownName(given.name()), given.value(), rule, given);
             }
@@ -648,13 +552,7 @@ public final class Settings {
     public List<String> warnings() {
         List<String> lines = new ArrayList<>(doubts);
         lines.addAll(nacos.warnings());
-        hidden.forEach((meant, given) -> {
-            if (meant.name().startsWith("nacos.")
-                    || OF_SPRING.matcher(meant.name()).matches()) {
-                lines.add("not used: " + describe(meant, given));
-            }
-        });
-        byLetters.forEach((key, given) -> {
+        new TreeMap<>(ours).forEach((key, given) -> {
             if (isUnread(key)) {
                 lines.add("not used: " + SecretText.upToSeparator(given.name()) + expected(nearest(key), given));
             }
@@ -670,11 +568,6 @@ public final class Settings {
             }
         });
         return lines;
-    }
-
-    private static String describe(HiddenName meant, Given given) {
-        return SecretText.unknownName(meant.name()) + ": " + meant.cause()
-                + " (expected: only ASCII up to the value; from " + given.origin() + ")";
     }
 
     private boolean isUnread(String key) {
@@ -720,13 +613,8 @@ public final class Settings {
     }
 
     private @Nullable Given take(String name, String fallback) {
-        return take(name, fallback, given -> false);
-    }
-
-    /** A value under which data is stored stays in use, even if it has swallowed the next line. */
-    private @Nullable Given take(String name, String fallback, Predicate<Given> hasData) {
         read.put(name, fallback);
-        Given item = byDots.get(dots(name) + "[0]");
+        Given item = ours.get(dots(name) + "[0]");
         if (item != null) {
             throw new StartupException(
                     name + ": a list (expected: one value, with commas between any items; from " + item.origin() + ")");
@@ -735,28 +623,27 @@ public final class Settings {
         if (given == null) {
             return null;
         }
-        if (PropertyFiles.isMisread(given.stripped())) {
-            doubt(name, given, "has bytes that could not be decoded", "UTF-8, and for a variable a UTF-8 locale");
-        }
         if (SecretText.isSecret(name)) {
-            if (KnownSecrets.hasPlaceholder(given.stripped())) {
-                notePlaceholder(name, given.origin());
+            // The initial password is checked when the accounts are loaded.
+            if (KnownSecrets.hasPlaceholder(given.stripped()) && !name.equals(AccessSettings.ADMIN_PASSWORD)) {
+                placeholders.add(name);
+                doubt(name, KnownSecrets.PLACEHOLDER_FINDING, PLACEHOLDER_RULE);
             }
-        } else if (SecretText.hasSecretLine(given.value())) {
-            if (!hasData.test(given)) {
-                throw refusal(name, given.value(), LINE_BREAK, given);
-            }
-            doubt(name, given, "includes the line of a secret, and stays in use because it has data", LINE_BREAK);
+        } else if (SecretText.hasSecretLine(given.value())
+                // An argument has no lines, but can lack the space before the next one.
+                && (!arguments.contains(dots(name)) || given.value().contains("--"))) {
+            throw refusal(
+                    name,
+                    given.value(),
+                    LINE_BREAK + "; if data is stored under this text, all of it as an argument",
+                    given);
+        }
+        if (given.undecoded()) {
+            String rule = EarlierReading.advice(name, given.earlier().get())
+                    + "; for a new value, a file in UTF-8, or a variable in a UTF-8 locale";
+            throw new StartupException(describe(name, "has bytes that could not be decoded", rule));
         }
         return given;
-    }
-
-    private void notePlaceholder(String name, String origin) {
-        // The initial password is checked when the accounts are loaded.
-        if (!name.equals(AccessSettings.ADMIN_PASSWORD) && placeholders.add(name)) {
-            doubts.add(name + ": " + KnownSecrets.PLACEHOLDER_FINDING + " (expected: " + PLACEHOLDER_RULE + "; from "
-                    + origin + ")");
-        }
     }
 
     /**
@@ -783,26 +670,22 @@ public final class Settings {
     }
 
     private @Nullable Given find(String name) {
-        Given dotted = byDots.get(dots(name));
-        Given variable = byLetters.get(letters(name));
-        if (dotted == null || variable == null) {
-            return dotted == null ? variable : dotted;
+        Translation.Value value = translated.get(name);
+        if (value != null) {
+            return new Given(name, value.text(), value.origin());
         }
-        return variable.precedence() < dotted.precedence() ? variable : dotted;
+        List<String> keys = List.of(dots(name), letters(name));
+        return ours.keySet().stream()
+                .filter(keys::contains)
+                .findFirst()
+                .map(ours::get)
+                .orElse(null);
     }
 
     private static StartupException refusal(String name, String value, String rule, @Nullable Given given) {
         String origin = given == null ? "" : "; from " + given.origin();
         String shown = given == null ? value : given.forLog();
         return new StartupException(name + ": " + shown + " (expected: " + rule + origin + ")");
-    }
-
-    private static boolean inside(int value, int min, int max) {
-        return value >= min && value <= max;
-    }
-
-    private static String range(int min, int max) {
-        return "a whole number from " + min + " to " + max;
     }
 
     private static String dots(String name) {

@@ -3,8 +3,6 @@ package io.registry.server.settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,11 +13,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.DefaultPropertiesPropertySource;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ClassPathResource;
@@ -155,35 +154,16 @@ public final class SpringSettings {
     }
 
     private static PropertySource<?> without(EnumerablePropertySource<?> source, Set<String> names) {
-        // Spring maps the names of variables only for a source of this class.
-        if (source instanceof SystemEnvironmentPropertySource variables) {
-            Map<String, Object> kept = new HashMap<>(variables.getSource());
-            kept.keySet().removeAll(names);
+        Map<String, Object> kept = new EarlierReading.Values(Map.of(), EarlierReading.earlier(source));
+        Stream.of(source.getPropertyNames())
+                .filter(name -> !names.contains(name))
+                .forEach(name -> kept.put(name, source.getProperty(name)));
+        // The class tells variables and files from other sources.
+        if (source instanceof SystemEnvironmentPropertySource) {
             return new SystemEnvironmentPropertySource(source.getName(), kept);
         }
-        return new Filtered(source, names);
-    }
-
-    /** A source without some of its properties. */
-    static final class Filtered extends EnumerablePropertySource<EnumerablePropertySource<?>> {
-
-        private final Set<String> hidden;
-
-        private Filtered(EnumerablePropertySource<?> source, Set<String> hidden) {
-            super(source.getName(), source);
-            this.hidden = hidden;
-        }
-
-        @Override
-        public String[] getPropertyNames() {
-            return Arrays.stream(getSource().getPropertyNames())
-                    .filter(each -> !hidden.contains(each))
-                    .toArray(String[]::new);
-        }
-
-        @Override
-        public @Nullable Object getProperty(String name) {
-            return hidden.contains(name) ? null : getSource().getProperty(name);
-        }
+        return source instanceof OriginTrackedMapPropertySource
+                ? new OriginTrackedMapPropertySource(source.getName(), kept)
+                : new MapPropertySource(source.getName(), kept);
     }
 }

@@ -3,6 +3,7 @@ package io.registry.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.Http;
+import io.registry.server.testkit.Ports;
 import io.registry.server.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class AsciiLocaleIT {
     @Test
     void theFileOfASettingIsReadAsUtf8(@TempDir Path directory) throws IOException {
         Files.writeString(directory.resolve("registry.access.mode"), "\ufeff${mode:required}\r\n");
-        Files.writeString(directory.resolve("registry.cluster.name"), "b\u00fccher");
+        Files.writeString(directory.resolve("registry.access.hosts"), "one\uff0ctwo");
         List<String> starter = new ArrayList<>(List.of("env", "LC_ALL=C"));
         starter.addAll(TestServer.script());
 
@@ -29,9 +30,23 @@ class AsciiLocaleIT {
 
             assertThat(anonymous.get("/v1/ns/instance/list?serviceName=orders").statusCode())
                     .isEqualTo(403);
-            // Members that are not upgraded yet compare the misread name. Later versions of Java never misread it.
-            assertThat(server.log().contains("registry.cluster.name: read in the encoding of the locale"))
-                    .isEqualTo(Runtime.version().feature() == 17);
+            assertThat(server.log()).doesNotContain("registry.access.hosts");
+        }
+    }
+
+    /** In GBK, these bytes are other letters, and 1.7.0 took those for the password. */
+    @Test
+    void aFileThatTheLocaleReadsOtherwiseIsRefused(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("registry.mirror.password"), "hush-b\u00fccher");
+        String tree = "--spring.config.import=configtree:" + directory + "/";
+
+        try (TestServer server = TestServer.prepare(Ports.free(), 384, "-Dfile.encoding=GBK", tree)) {
+            server.launch();
+
+            assertThat(server.awaitExit()).isEqualTo(1);
+            assertThat(server.log())
+                    .contains("registry.mirror.password: 1.7.0 read its file in another encoding", "are in GBK")
+                    .doesNotContain("hush");
         }
     }
 }

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.registry.server.auth.KnownSecrets;
-import io.registry.server.codec.Sha256;
 import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -65,7 +61,7 @@ class SecretTextTest {
             registry.clustr.secrt=hushhush                          | registry.clustr.secrt: *** (expected: a property that exists
             registry.cluster.secrethushhush                         | registry.cluster.secret...: *** (expected: a property that exists
             registry.access.admin-password-hushhush                 | registry.access.admin-password...: *** (expected:
-            registry.cluster.secret\u200bhushhush                   | registry.cluster.secret...: the character U+200B
+            registry.cluster.secret\u200bhushhush                   | registry.cluster.secret...: has the character U+200B
             registry.cluster.secret=hush\\users                     | line 2: a backslash
             registry.cluster.secret=hush${registry.cluster.secret}  | registry.cluster.secret: *** (expected: no placeholder that refers to itself
             server.port=8848registry.cluster.secret=hushhush        | server.port: 8848registry.cluster.secret=*** (expected: a line break
@@ -170,17 +166,14 @@ class SecretTextTest {
     }
 
     @Test
-    void dataUnderANameThatSwallowedASecretStaysInUse() throws IOException {
+    void dataUnderANameThatSwallowedASecretIsReachedOnlyByAnArgument() throws IOException {
         Path data = Files.createDirectory(directory.resolve("dataregistry.cluster.secret=hushhush"));
-        Settings settings =
-                settings("properties", "registry.data-dir=" + data.toString().replace(File.separatorChar, '/'));
 
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(data);
-        assertThat(settings.warnings())
-                .singleElement()
-                .asString()
-                .contains("registry.data-dir", "a line break")
-                .doesNotContain("hush");
+        assertThat(refusal("properties", "registry.data-dir=" + data.toString().replace(File.separatorChar, '/')))
+                .contains("registry.data-dir", "a line break", "as an argument");
+        assertThat(RegistryProperties.read(settings(Map.of(), "--registry.data-dir=" + data))
+                        .dataDir())
+                .isEqualTo(data);
     }
 
     @ParameterizedTest
@@ -191,14 +184,15 @@ class SecretTextTest {
     }
 
     @Test
-    void aClusterWhoseNameSwallowedASecretKeepsIt() throws IOException {
+    void aClusterWhoseNameSwallowedASecretKeepsItAsAnArgument() {
         String name = "shopregistry.access.admin-password=hushhush";
-        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(name.getBytes(StandardCharsets.UTF_8)));
-        Files.createDirectories(directory.resolve("raft/" + new UUID(hash.getLong(), hash.getLong())));
-        Settings settings = settings(Map.of(), "--registry.data-dir=" + directory, "--registry.cluster.name=" + name);
+        Settings settings = settings(Map.of(), "--registry.cluster.name=" + name);
+        Settings joined = settings(Map.of(), "--registry.cluster.name=shop--registry.cluster.secret=hushhush");
 
         assertThat(RegistryProperties.read(settings).cluster().name()).isEqualTo(name);
-        assertThat(settings.warnings()).singleElement().asString().doesNotContain("hush");
+        assertThatThrownBy(() -> RegistryProperties.read(joined))
+                .isInstanceOf(StartupException.class)
+                .hasMessageNotContaining("hush");
     }
 
     @ParameterizedTest

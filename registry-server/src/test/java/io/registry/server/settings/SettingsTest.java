@@ -3,6 +3,7 @@ package io.registry.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,8 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +21,6 @@ import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Settings as people type, paste and bring them along from Nacos. */
@@ -79,84 +77,31 @@ class SettingsTest {
         assertThat(read(upper)).isEqualTo(read(all()));
     }
 
-    @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no name ends with a space there")
-    void dataThatAlreadyLivesUnderANameWithASpaceStaysInUse(@TempDir Path directory) throws IOException {
-        Path spaced = Files.createDirectory(directory.resolve("data "));
-        Settings settings = Settings.of(Map.of("registry.data-dir", spaced.toString()));
-
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(spaced);
-        assertThat(settings.warnings())
-                .singleElement()
-                .asString()
-                .startsWith("registry.data-dir: using \"" + spaced + "\", which exists")
-                .contains("rename it");
-    }
-
-    @Test
-    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no name ends with a space there")
-    void directoriesWithAndWithoutASpaceCauseAWarning(@TempDir Path directory) throws IOException {
-        Files.createDirectory(directory.resolve("data"));
-        Path spaced = Files.createDirectory(directory.resolve("data "));
-        Settings settings = Settings.of(Map.of("registry.data-dir", spaced.toString()));
-
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(spaced);
-        assertThat(settings.warnings())
-                .singleElement()
-                .asString()
-                .contains("which exists too")
-                .doesNotContain("rename it");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"\"%s\"", "'%s'", "\u201c%s\u201d", "%s # large disk", "\"%s\" # large disk"})
-    void aPathLosesQuotesAndCommentWithAWarning(String form, @TempDir Path directory) {
-        Path meant = directory.resolve("data");
-        Settings settings = Settings.of(Map.of("registry.data-dir", form.formatted(meant)));
+    void aPathWithQuotesOrACommentIsRefused(String form, @TempDir Path directory) throws IOException {
+        Path meant = Files.createDirectory(directory.resolve("data"));
 
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(meant);
-        assertThat(settings.warnings()).singleElement().asString().startsWith("registry.data-dir: using " + meant);
+        for (String name : List.of("registry.data-dir", "registry.backup.directory", "registry.cluster.file")) {
+            assertThatThrownBy(() -> read(Map.of(name, form.formatted(meant))))
+                    .hasMessageStartingWith(name + ": has quotes or a comment (expected: "
+                            + meant.toString().replace(File.separatorChar, '/') + ";");
+        }
     }
 
     @Test
-    void aNewPathBelowADirectoryWithANumberSignIsKept(@TempDir Path directory) throws IOException {
-        Path data = Files.createDirectory(directory.resolve("disk #2")).resolve("registry/data");
-        Settings settings = Settings.of(Map.of("registry.data-dir", data.toString()));
+    void aPathWithANumberSignMustExist(@TempDir Path directory) throws IOException {
+        Path data = Files.createDirectory(directory.resolve("disk #2")).resolve("data");
+        Map<String, String> given = Map.of("registry.data-dir", data.toString());
+        assertThatThrownBy(() -> read(given)).hasMessageContaining("must exist");
 
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(data);
-        assertThat(settings.warnings()).isEmpty();
-    }
+        Files.createDirectory(data);
 
-    @Test
-    void aPathInAnArgumentHasNoComment(@TempDir Path directory) {
-        Path data = directory.resolve("node #2");
-        ConfigurableEnvironment environment = new AbstractEnvironment() {};
-        environment.getPropertySources().addFirst(new SimpleCommandLinePropertySource("--registry.data-dir=" + data));
-        Settings settings = Settings.of(environment);
-
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(data);
-        assertThat(settings.warnings()).isEmpty();
+        assertThat(read(given).dataDir()).isEqualTo(data);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"registry.example.com", "registry.example.com:5000/team"})
-    void theValueOfAChineseNameIsNotTakenForASetting(String value) {
-        Settings settings = Settings.of(Map.of("\u4ed3\u5e93", value));
-
-        assertThat(RegistryProperties.read(settings).port()).isEqualTo(8848);
-    }
-
-    @Test
-    void dataUnderANameWithACommentStaysInUse(@TempDir Path directory) throws IOException {
-        Path commented = Files.createDirectory(directory.resolve("data # large disk"));
-        Settings settings = Settings.of(Map.of("registry.data-dir", commented + "\u00a0"));
-
-        assertThat(RegistryProperties.read(settings).dataDir()).isEqualTo(commented);
-        assertThat(settings.warnings()).singleElement().asString().contains("which exists");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"\"hush-hush\"", "hush-hush # the first", "hush-hush\ufffd"})
+    @ValueSource(strings = {"\"hush-hush\"", "hush-hush # the first"})
     void aDoubtfulPasswordStaysAsItIsWithAWarning(String password) {
         Settings settings = Settings.of(Map.of("registry.access.admin-password", password));
 
@@ -166,6 +111,22 @@ class SettingsTest {
                 .asString()
                 .startsWith("registry.access.admin-password: has ")
                 .doesNotContain("hush");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"REGISTRY_CLUSTER_SECRET", "REGISTRY_ACCESS_ADMIN_PASSWORD", "REGISTRY_MIRROR_SERVERS"})
+    void aVariableThatTheLocaleCouldNotDecodeIsRefused(String name) {
+        assertThatThrownBy(() -> warnings(variables(Map.of(name, "hush-hush\ufffd"))))
+                .hasMessageContainingAll(name, "could not be decoded", "\\ufffd for a byte")
+                .hasMessageNotContaining("hush");
+    }
+
+    @Test
+    void onlyTheNamesOfOurVariablesMustBeAscii() {
+        assertThat(warnings(variables(Map.of("\u4ed3\u5e93", "registry.example.com"))))
+                .isEmpty();
+        assertThatThrownBy(() -> warnings(variables(Map.of("\ufeffREGISTRY_DATA_DIR", "data"))))
+                .hasMessageStartingWith("REGISTRY_DATA_DIR: has the character U+FEFF");
     }
 
     @Test

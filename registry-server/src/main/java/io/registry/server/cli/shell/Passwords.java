@@ -64,7 +64,7 @@ public final class Passwords implements Credentials {
         if (finding.isPresent()) {
             throw new CommandFailure(source + ": " + finding.get() + " (expected: a password of your own)");
         }
-        Optional<String> rule = NewPasswords.brokenRule(password, password.length());
+        Optional<String> rule = NewPasswords.brokenRule(password);
         if (rule.isPresent()) {
             throw new CommandFailure(source + ": *** (expected: " + rule.get() + ")");
         }
