@@ -87,20 +87,11 @@ public final class TlsContexts {
             contents.add(file == null ? new byte[0] : read(file));
         }
         Loaded present = loaded;
-        if (present == null || !same(present.contents(), contents)) {
+        if (present == null || !Arrays.deepEquals(present.contents().toArray(), contents.toArray())) {
             present = make(contents);
             loaded = present;
         }
         return present;
-    }
-
-    private static boolean same(List<byte[]> some, List<byte[]> others) {
-        for (int i = 0; i < some.size(); i++) {
-            if (!Arrays.equals(some.get(i), others.get(i))) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private Loaded make(List<byte[]> contents) throws IOException {

@@ -3,11 +3,11 @@ package io.registry.server.settings;
 import io.registry.api.check.Names;
 import io.registry.client.server.ServerAddress;
 import io.registry.server.mirror.sync.MirrorConfig;
+import io.registry.server.mirror.sync.MirrorConfig.Direction;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of the mirror. */
@@ -30,14 +30,14 @@ final class MirrorSettings {
                 .distinct()
                 .toList();
         boolean permanent = settings.bool("registry.mirror.permanent", false);
-        String direction = settings.choice(
-                "registry.mirror.direction", permanent ? "import" : "both", List.of("both", "import", "export"));
+        Direction direction =
+                settings.choice("registry.mirror.direction", permanent ? Direction.IMPORT : Direction.BOTH);
         MirrorConfig config = new MirrorConfig(
                 servers,
                 settings.userName(USERNAME),
                 settings.password(PASSWORD),
                 settings.list(NAMESPACES, List.of()).stream().distinct().toList(),
-                MirrorConfig.Direction.valueOf(direction.toUpperCase(Locale.ROOT)),
+                direction,
                 permanent,
                 settings.duration(
                         "registry.mirror.hold", Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofDays(7)),

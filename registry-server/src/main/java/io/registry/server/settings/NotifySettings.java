@@ -23,7 +23,6 @@ final class NotifySettings {
     private static final int TARGETS_MAX = 8;
     private static final int LABEL_MAX = 45;
     private static final int CONSOLE_MAX = 200;
-    private static final List<String> FORMATS = List.of("json", "slack", "dingtalk", "feishu", "wecom");
     private static final List<String> EVENTS = List.of("config", "services", "cluster");
 
     private NotifySettings() {}
@@ -95,8 +94,7 @@ final class NotifySettings {
     private static Target target(Settings settings, String name) {
         String prefix = PREFIX + name + ".";
         URI url = url(settings, prefix + "url");
-        Format format = Format.valueOf(
-                settings.choice(prefix + "format", "json", FORMATS).toUpperCase(Locale.ROOT));
+        Format format = settings.choice(prefix + "format", Format.JSON);
         String secret = secret(settings, prefix + "secret", format);
         Set<Target.Events> events = events(settings, prefix + "events");
         return new Target(
@@ -149,8 +147,7 @@ final class NotifySettings {
     }
 
     private static Language language(Settings settings, String name, Format format) {
-        Language language = Language.valueOf(
-                settings.choice(name, "en", List.of("en", "zh")).toUpperCase(Locale.ROOT));
+        Language language = settings.choice(name, Language.EN);
         if (language != Language.EN && format == Format.JSON) {
             throw settings.refusal(name, NOT_SET, "en, because the format json is not translated");
         }

@@ -392,6 +392,15 @@ public final class Settings {
         return value;
     }
 
+    /** The choices are the constants of the default's type. */
+    <E extends Enum<E>> E choice(String name, E fallback) {
+        E[] constants = fallback.getDeclaringClass().getEnumConstants();
+        List<String> words = Stream.of(constants)
+                .map(each -> each.name().toLowerCase(Locale.ROOT))
+                .toList();
+        return constants[words.indexOf(choice(name, fallback.name().toLowerCase(Locale.ROOT), words))];
+    }
+
     /** Splits at commas, also full-width ones, and trims the items. */
     List<String> list(String name, List<String> fallback) {
         return Arrays.stream(text(name, String.join(",", fallback)).split("[,\uff0c]", -1))
@@ -630,8 +639,8 @@ public final class Settings {
                 doubt(name, KnownSecrets.PLACEHOLDER_FINDING, PLACEHOLDER_RULE);
             }
         } else if (SecretText.hasSecretLine(given.value())
-                // An argument has no lines, but can lack the space before the next one.
-                && (!arguments.contains(dots(name)) || given.value().contains("--"))) {
+                // An argument is meant as it is, unless it has swallowed the next one, or a whole file.
+                && (!arguments.contains(dots(name)) || given.value().matches("(?s).*(--|\n).*"))) {
             throw refusal(
                     name,
                     given.value(),

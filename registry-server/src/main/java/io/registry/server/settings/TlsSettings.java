@@ -3,7 +3,6 @@ package io.registry.server.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,14 +60,8 @@ public record TlsSettings(
     static TlsSettings read(Settings settings) {
         boolean http = settings.choice("registry.tls.http", "off", List.of("off", "required"))
                 .equals("required");
-        Port grpc = switch (settings.choice("registry.tls.grpc", "off", List.of("off", "optional", "required"))) {
-            case "optional" -> Port.OPTIONAL;
-            case "required" -> Port.REQUIRED;
-            default -> Port.OFF;
-        };
-        Cluster cluster =
-                Cluster.valueOf(settings.choice(CLUSTER, "off", List.of("off", "optional", "preferred", "required"))
-                        .toUpperCase(Locale.ROOT));
+        Port grpc = settings.choice("registry.tls.grpc", Port.OFF);
+        Cluster cluster = settings.choice(CLUSTER, Cluster.OFF);
         Path certificate = settings.optionalPath(CERTIFICATE, "a file");
         Path key = settings.optionalPath(PRIVATE_KEY, "a file");
         String password = settings.password("registry.tls.private-key-password");
