@@ -234,7 +234,7 @@ async function sendAll({guard}, expected, calls, progressed) {
 }
 
 /** @param {Action} action @param {Values} values @param {Result<unknown>} result @param {unknown} report */
-async function announceDone(action, values, {unreachable}, report) {
+async function announceDone(action, values, {data, unreachable}, report) {
   const {title, subject = '', undo, need} = action;
   const after = await action.guard?.read();
   /** @type {unknown} */
@@ -242,16 +242,24 @@ async function announceDone(action, values, {unreachable}, report) {
     undo &&
     button(t('undo'), async () => {
       announce(undefined);
-      const {failure} = (await sendAll(action, after?.data, await undo(values))).result;
-      announce(failure ? [failed(failure, need), revert] : t('undone'), !failure);
+      const {data: undone, failure} = (await sendAll(action, after?.data, await undo(values))).result;
+      announce(
+        failure ? [failed(failure, need), revert] : (unhealed(undone) ?? t('undone')),
+        !failure && !unhealed(undone),
+      );
       refresh();
     });
   announce(
-    html`<span>${report ?? t('done', title, subject)} ${unreachable && t('unreachable', unreachable.join(', '))}</span
+    html`<span
+        >${unhealed(data) ?? report ?? t('done', title, subject)}
+        ${unreachable && t('unreachable', unreachable.join(', '))}</span
       >${revert}`,
-    !unreachable,
+    !unreachable && !unhealed(data),
   );
 }
+
+/** A way back says if it may not have reached an application. @param {any} data */
+const unhealed = data => (data?.warning ? t('perhapsNotHealed', data.warning) : undefined);
 
 /** @param {Field} field @param {string} value @param {(event: Event) => void} changed */
 function input(field, value, changed) {

@@ -9,7 +9,7 @@ import {t} from '../text.js';
 import {loaded} from '../ui.js';
 import {sideBySide} from './diff.js';
 import {audience, configPermission, entryKey, fullName, guard, messageField} from './editor.js';
-import {healing, healingHint, healingReport, undoChange} from './rollback.js';
+import {healing, healingHint, undoChange} from './rollback.js';
 
 /** @typedef {Details & {content: string, appName: string, encryptedDataKey?: string}} Text */
 
@@ -75,7 +75,6 @@ export function rollBack(key, nid, present) {
       const params = {...entryKey(key), nid, casMd5: present?.md5 ?? null, message};
       return healing({method: 'POST', path: 'admin/cs/history/rollback', params});
     },
-    report: healingReport,
     undo: present ? () => undoChange(present, restored) : undefined,
     done: () => location.assign(link('entry', entryKey(key))),
   });

@@ -13,7 +13,7 @@ import {nameOf} from './applications.js';
 import {sideBySide} from './diff.js';
 import {ABSENT, audience, configPermission, dataKeyOf, entryKey, followListeners, fullName} from './editor.js';
 import {messageField, named, shareOf} from './editor.js';
-import {healing, healingHint, healingReport} from './rollback.js';
+import {healing, healingHint} from './rollback.js';
 
 const PATH = 'admin/cs/config/gray';
 const LISTENERS = 'admin/cs/config/listeners';
@@ -319,7 +319,6 @@ export function stop(release) {
     ],
     calls: ({message}) =>
       healing({method: 'DELETE', path: PATH, params: {...entryKey(release), grayName, casMd5: release.md5, message}}),
-    report: healingReport,
     undo: () =>
       put(release, {grayName, ...ruleOf(release), content, type, encryptedDataKey: dataKeyOf(release), casMd5: ABSENT}),
   });

@@ -30,7 +30,7 @@ import {formatOf} from '../parts/formats.js';
 import {canWiden, differenceTo, followRelease, promote, ruleText, stop, widen} from '../parts/gray.js';
 import {linesOf} from '../parts/line-ends.js';
 import {failureNotice, stateCell, stateCounts} from '../parts/listener-states.js';
-import {SECOND_WRITE, hasNacosListeners, healing, healingReport} from '../parts/rollback.js';
+import {hasNacosListeners, healing} from '../parts/rollback.js';
 import {isRevealed, maskedLines, revealButton} from '../parts/secrets.js';
 import {link, listing, redraw} from '../route.js';
 import {t, term} from '../text.js';
@@ -111,7 +111,7 @@ const lastChanges = key =>
 
 /** Takes back the change that led to the present state. @param {Key} key @param {Entry | null} entry */
 function wayBack(key, entry) {
-  const change = mayChange(key) ? lastChanges(key).find(each => !each.message?.startsWith(SECOND_WRITE)) : undefined;
+  const change = mayChange(key) ? lastChanges(key).at(0) : undefined;
   if (!change) return nothing;
   const goBack = () => (entry && change.opType.startsWith('I') ? remove(entry, true) : rollBack(key, change.id, entry));
   return button([icon('undo'), t('goBack')], goBack, 'primary');
@@ -302,7 +302,6 @@ function remove(entry, heal = false) {
       const params = {...entryKey(entry), casMd5: entry.md5, message, heal: asked === 'true' ? 'always' : undefined};
       return {method: 'DELETE', path: 'admin/cs/config', params};
     },
-    report: healingReport,
     undo: () => healing(republish(entry, ABSENT)),
   });
 }

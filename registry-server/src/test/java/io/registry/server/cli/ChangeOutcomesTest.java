@@ -31,6 +31,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -309,27 +310,26 @@ class ChangeOutcomesTest {
     }
 
     @Test
-    void onlyACallWithTheParameterWritesTwiceAndBothWritesAreMarked() {
+    void aRollbackOverHttpHealsAndIsOneChangeThatCanBeUndone() {
         put("size: 1", "").is(0);
         put("size: 2", "").is(0);
         try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
             String version = versions(entry).get(0);
-            assertThat(SERVER.http()
-                            .post(call("history/rollback"), "nid", version)
-                            .data()
-                            .asBoolean())
-                    .isTrue();
-            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
-
-            // This also heals what the single write has left undone.
-            var back = SERVER.http()
-                    .start("POST", call("history/rollback"), "nid", version, "heal", "always", "message", group);
+            var back = SERVER.http().start("POST", call("history/rollback"), "nid", version, "message", group);
             assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("\nsize: 1"));
             assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
+            assertThat(back.join().ok()).isEqualTo("{\"code\":0,\"message\":\"success\",\"data\":true}");
 
-            assertThat(back.join().data()).hasToString("{\"writes\":2}");
+            String nid = versions(entry).get(0);
+            assertThat(shell.ok("config history", entry)).doesNotContain("of 2").containsOnlyOnce(group);
+            assertThat(SERVER.http().get(call("history/detail"), "nid", nid).ok())
+                    .contains("\"originalContent\":\"size: 2\"", "\"updatedContent\":\"size: 1\"");
+            var again = SERVER.http().start("POST", call("history/rollback"), "nid", nid, "heal", "always");
+            take(listener, "pool.yaml");
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 2"));
+            assertThat(again.join().data()).hasToString("{\"writes\":2}");
+
             for (String write : List.of("rollback, write 1 of 2", "rollback, write 2 of 2")) {
-                assertThat(shell.ok("config history", entry)).contains(write + ": " + group);
                 assertThat(HOOK.await(write + ": " + group).body()).contains("pool.yaml");
                 Await.until(
                         "the audit entry",
@@ -423,6 +423,8 @@ class ChangeOutcomesTest {
             http.post(call("history/rollback"), "heal", "always", "nid", 999_999)
                     .expect(404);
             http.post(healed).expect(400);
+            http.post(call("config"), "content", "size: 1", "message", "rollback, write 2 of 2")
+                    .expect(400);
             http.post(healed, "content", "size: 1", "casMd5", "other").expect(409);
             http.post(healed, "content", "size: 1", "betaIps", "127.0.4.1").expect(400);
             http.delete(healed, "casMd5", "other").expect(409);
@@ -453,23 +455,53 @@ class ChangeOutcomesTest {
         }
     }
 
-    @Test
-    void otherFormatsAndPlainPublicationsGoBackInOneWrite() {
-        String name = group + "/pool.xml";
-        shell.ok("config put " + name + " --text <a/>");
-        put("size: 1", "").is(0);
-        try (ConfigClient xml = nacosListener("pool.xml", "<a/>");
-                ConfigClient yaml = nacosListener("pool.yaml", "size: 1")) {
-            shell.ok("config put " + name + " --text <b/>");
-            take(xml, "pool.xml");
-            put("size: 2", "").is(0);
-            take(yaml, "pool.yaml");
+    /** A bar stands for a line end. Without an interim text, the rollback must warn. */
+    @ParameterizedTest
+    @CsvSource({
+        "pool.xml, <a/>, <a/>|",
+        "pool, #note|pool:|  size: 1, |#note|pool:|  size: 1",
+        "com.example.pool, pool.size=1, |pool.size=1",
+        "pool, <a/>, <a/>|",
+        "pool, c2VjcmV0MQ==,",
+        "pool, http://partner,",
+        "pool.toml, pool.size = 1,"
+    })
+    void otherFormatsAreHealedWhereThatIsSafe(String dataId, String good, @Nullable String interim) {
+        String key = "?groupName=" + group + "&dataId=" + dataId;
+        Http http = SERVER.http();
+        for (String text : List.of(good.replace('|', '\n'), "<bad/>")) {
+            http.form("content", text).post("/v3/admin/cs/config" + key).ok();
+        }
+        try (ConfigClient listener = nacosListener(dataId, "<bad/>")) {
+            String nid = versions(group + "/" + dataId).get(0);
+            var back = SERVER.http().start("POST", "/v3/admin/cs/history/rollback" + key, "nid", nid);
 
-            assertThat(shell.run("config rollback", name, versions(name).get(0))
-                            .is(0)
-                            .err())
-                    .isEmpty();
-            assertThat(put("size: 1", "").is(0).err()).isEmpty();
+            if (interim != null) {
+                assertThat(take(listener, dataId)).isEqualTo(ConfigOperator.md5(interim.replace('|', '\n')));
+            }
+            assertThat(take(listener, dataId)).isEqualTo(ConfigOperator.md5(good.replace('|', '\n')));
+            assertThat(back.join().ok().contains("\"warning\":\"made in one write"))
+                    .isEqualTo(interim == null);
+        }
+    }
+
+    @Test
+    void aPlainPublicationGoesBackInOneWriteAndARewindWarns() {
+        put("size: 1", "").is(0);
+        put("size: 2", "").is(0);
+        try (ConfigClient listener = nacosListener("pool.yaml", "size: 2")) {
+            assertThat(put("size: 1", "").is(0).err()).doesNotContain("write", "Nacos");
+            assertThat(take(listener, "pool.yaml")).isEqualTo(ConfigOperator.md5("size: 1"));
+
+            long then =
+                    SERVER.http().get(call("config")).data().path("modifyTime").asLong();
+            Await.until("the clock advances", SOON, () -> System.currentTimeMillis() > then);
+            put("size: 3", "").is(0);
+            take(listener, "pool.yaml");
+            assertThat(SERVER.http()
+                            .post("/v3/admin/cs/history/rewind", "namespaceId", "public", "atMillis", then)
+                            .ok())
+                    .contains("\"warning\":\"" + entry + ": made in one write");
         }
     }
 }

@@ -413,11 +413,12 @@ class BadChangesIT {
                         "-X",
                         change == Change.EDIT ? "POST" : "DELETE",
                         cluster.node(1)
-                                .url("/v3/admin/cs/" + call + key + "&heal=always")
+                                .url("/v3/admin/cs/" + call + key + (change == Change.NEW_ENTRY ? "&heal=always" : ""))
                                 .toString())
                 .redirectErrorStream(true)
                 .start();
-        assertThat(curl.inputReader().readLine()).contains("\"data\":{\"writes\":2}");
+        assertThat(curl.inputReader().readLine())
+                .endsWith(change == Change.NEW_ENTRY ? "\"data\":{\"writes\":2}}" : "\"data\":true}");
     }
 
     @Test
@@ -440,6 +441,7 @@ class BadChangesIT {
             assertThat(alone.ok("config get", ENTRY)).isEqualTo("\n" + GOOD);
             alone.ok("config rollback", ENTRY, "2");
             assertThat(alone.ok("config get", ENTRY)).isEqualTo(GOOD);
+            assertThat(alone.ok("config history", ENTRY)).doesNotContain("of 2");
         }
     }
 

@@ -64,7 +64,11 @@ final class Schemas {
 
     /** Describes the envelope, which the server writes by hand. */
     record Result<T>(
-            int code, String message, T data, @Nullable List<String> unreachable) {}
+            int code,
+            String message,
+            T data,
+            @Nullable List<String> unreachable,
+            @Nullable String warning) {}
 
     private ObjectNode of(JavaType type) {
         Class<?> raw = ClassUtils.resolvePrimitiveIfNecessary(type.getRawClass());

@@ -122,9 +122,8 @@ public final class ChangeSets {
         ConfigEntry before = state.configuration().get(key);
         ConfigEdit edit = item.draft() == null ? null : configuration.checked(key, item.draft(), before, "");
         ConfigVersion version = item.version();
-        boolean kept = version != null && state.history().version(version.id()) != null;
-        if (version != null && !kept) {
-            edit = ConfigEdit.of(version.entry());
+        if (version != null) {
+            edit = configuration.history().edit(state, version);
         }
         checkExpected(item.expectedMd5(), before);
         return new ConfigStep(
@@ -132,7 +131,7 @@ public final class ChangeSets {
                 before == null ? null : before.writeId(),
                 edit,
                 ids.getAsLong(),
-                version != null && kept ? version.id() : 0);
+                version != null && edit == null ? version.id() : 0);
     }
 
     /** The error does not give the present MD5, since the caller need not be allowed to read the entry. */

@@ -159,7 +159,7 @@ public final class ConfigOperator {
         this.textCheck = textCheck;
         this.drafts = new Drafts(store, limits.textBytes());
         this.encryption = new Encryption(cipherAes, limits.textBytes());
-        this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits);
+        this.history = new HistoryOperator(store, log, wallMillis, ids, complete, limits, encryption);
         this.imported = new ImportedHistory(store, log);
         this.gray = new GrayOperator(store, log, this);
         this.changeSets = new ChangeSets(store, log, ids, this);

@@ -37,6 +37,11 @@ public final class Encryption {
         return aes != null && "aes".equals(algorithm(key));
     }
 
+    /** Returns whether an entry is plain, although a publication would be encrypted now. */
+    boolean lacks(ConfigKey key, ConfigEntry entry) {
+        return covers(key) && entry.encryptedDataKey().isEmpty();
+    }
+
     /** Returns null if the entry is not encrypted, or this server cannot decrypt it. */
     public @Nullable String decrypt(ConfigKey key, ConfigEntry entry) {
         return aes != null && covers(key) ? aes.decrypt(entry.encryptedDataKey(), entry.text()) : null;

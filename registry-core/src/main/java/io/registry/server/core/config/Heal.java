@@ -1,6 +1,7 @@
 package io.registry.server.core.config;
 
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.config.TwoWrites;
 import java.util.Locale;
 
 /** When a rollback is made in two writes, so that it reaches a Nacos client whose refresh has failed. */
@@ -10,19 +11,16 @@ public enum Heal {
     /** Only while such a client is retrying. */
     RETRYING;
 
-    public static final String ONE_WRITE =
-            "made in one write, which may not reach a Nacos client whose refresh has failed";
-
     public String externalName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Returns the message of the first or second write. The way back is found by this mark, so the end of a long message
+     * Returns the message of the first or second write. The history needs its mark, so the end of a long message
      * makes room for it. One that is too long by itself stays as it is, and is refused.
      */
     public static String message(int write, String message) {
-        String marked = "rollback, write " + write + " of 2" + (message.isEmpty() ? "" : ": " + message);
+        String marked = (write == 1 ? TwoWrites.FIRST : TwoWrites.SECOND) + (message.isEmpty() ? "" : ": " + message);
         return message.length() > Drafts.ADDITION_MAX ? message : UntrustedText.fit(marked, Drafts.ADDITION_MAX);
     }
 }

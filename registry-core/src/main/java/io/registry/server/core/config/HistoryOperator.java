@@ -4,10 +4,14 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.config.ChangeSetMark;
+import io.registry.server.core.model.config.ConfigEdit;
+import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.HistoryRules;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -56,6 +60,7 @@ public final class HistoryOperator {
     private final LongSupplier ids;
     private final BooleanSupplier complete;
     private final ConfigOperator.Limits limits;
+    private final Encryption encryption;
 
     HistoryOperator(
             PersistentStore store,
@@ -63,19 +68,21 @@ public final class HistoryOperator {
             LongSupplier wallMillis,
             LongSupplier ids,
             BooleanSupplier complete,
-            ConfigOperator.Limits limits) {
+            ConfigOperator.Limits limits,
+            Encryption encryption) {
         this.store = store;
         this.log = log;
         this.wallMillis = wallMillis;
         this.ids = ids;
         this.complete = complete;
         this.limits = limits;
+        this.encryption = encryption;
     }
 
-    /** Returns the versions of an entry, the newest first. */
+    /** Returns the versions of an entry, the newest first. Here and below, a rollback has one version. */
     public List<ConfigVersion> versions(ConfigKey key) {
         boolean caughtUp = complete.getAsBoolean();
-        List<ConfigVersion> versions = store.state().history().versions(key);
+        List<ConfigVersion> versions = changes(store.state(), key);
         ConfigOperator.checkComplete(caughtUp || !versions.isEmpty(), "the history of " + key);
         return versions;
     }
@@ -87,7 +94,7 @@ public final class HistoryOperator {
 
     public @Nullable ConfigVersion version(long id) {
         boolean caughtUp = complete.getAsBoolean();
-        ConfigVersion version = store.state().history().version(id);
+        ConfigVersion version = change(store.state(), id);
         ConfigOperator.checkComplete(caughtUp || version != null, "version " + id);
         return version;
     }
@@ -98,57 +105,136 @@ public final class HistoryOperator {
         PersistentState state = store.state();
         List<ConfigVersion> deleted = state.history().keys(ConfigNames.namespace(namespace)).stream()
                 .filter(key -> !state.configuration().containsKey(key))
-                .flatMap(key -> Stream.ofNullable(state.history().newest(key)))
+                .flatMap(key -> changes(state, key).stream()
+                        .filter(version -> version.gray() == null)
+                        .limit(1))
                 .filter(version -> version.change() == ConfigVersion.Change.DELETED)
                 .sorted(Comparator.comparingLong(ConfigVersion::id).reversed())
-                .map(deletion -> restoring(state, deletion))
                 .toList();
         ConfigOperator.checkComplete(caughtUp || !deleted.isEmpty(), "deleted entries");
         return deleted;
     }
 
-    /** The version of a rollback's second write holds only the text of the first one. */
-    private static ConfigVersion restoring(PersistentState state, ConfigVersion deletion) {
-        if (!deletion.message().startsWith(Heal.message(2, ""))) {
-            return deletion;
+    private static List<ConfigVersion> changes(PersistentState state, ConfigKey key) {
+        return state.history().changes(key, state.configuration().get(key));
+    }
+
+    /** Returns the change to which the write with this id belongs. */
+    private static @Nullable ConfigVersion change(PersistentState state, long id) {
+        ConfigVersion write = state.history().version(id);
+        return write == null
+                ? null
+                : changes(state, write.key()).stream()
+                        .filter(each -> each.id() <= id && each.grayName().equals(write.grayName()))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /** Returns the following version of the same text, which holds what this change has left; null if there is none. */
+    public @Nullable ConfigVersion next(ConfigVersion version) {
+        return changes(store.state(), version.key()).stream()
+                .filter(other -> other.id() > version.id() && other.grayName().equals(version.grayName()))
+                .reduce((newer, older) -> older)
+                .orElse(null);
+    }
+
+    /** Returns the versions of base texts that are left of a change set. Throws {@code NOT_FOUND} if there is none. */
+    public List<ConfigVersion> changeSet(String namespace, String id) {
+        String name = ConfigNames.namespace(namespace);
+        ConfigOperator.checkComplete(complete.getAsBoolean(), "a change set");
+        PersistentState state = store.state();
+        List<ConfigVersion> changes = state.history().ofChangeSet(id).stream()
+                .filter(write -> write.gray() == null && write.key().namespace().equals(name))
+                .flatMap(write -> Stream.ofNullable(change(state, write.id())))
+                .toList();
+        List<ConfigVersion> own = changes.stream()
+                .filter(change ->
+                        change.changeSet() != null && change.changeSet().id().equals(id))
+                .toList();
+        ChangeSetMark first = changes.isEmpty() ? null : changes.get(0).changeSet();
+        if (own.isEmpty() && first == null) {
+            throw new RegistryException(
+                    ErrorCode.NOT_FOUND,
+                    "id: " + id + " (expected: that of a change set in the history of the namespace " + name + ")");
         }
-        return state.history().versions(deletion.key()).stream()
-                .filter(version -> version.gray() == null && version.id() < deletion.id())
-                .findFirst()
-                .orElse(deletion);
+        // The second write of a rollback stands for the first.
+        return own.isEmpty() && first != null ? changeSet(name, first.id()) : own;
+    }
+
+    /** Returns whether the latest write of a text is the first of a rollback. {@code release} is empty for the base text. */
+    public boolean isUnfinished(ConfigKey key, String release) {
+        return store.state().history().versions(key).stream()
+                .filter(version -> version.grayName().equals(release))
+                .limit(1)
+                .anyMatch(version -> version.message().startsWith(TwoWrites.FIRST));
+    }
+
+    /** Returns the version to which an entry can go back. Throws {@code NOT_FOUND} if the entry has no such version. */
+    public ConfigVersion restorable(ConfigKey key, long versionId) {
+        ConfigNames.key(key.namespace(), key.group(), key.dataId());
+        ConfigVersion version = version(versionId);
+        if (version == null || !version.key().equals(key)) {
+            throw absent(key, versionId);
+        }
+        if (version.gray() != null) {
+            throw Drafts.invalid(
+                    "version",
+                    versionId + " of the gray release " + version.grayName(),
+                    "one of the base text; only a promotion gives a gray text to everybody");
+        }
+        return version;
+    }
+
+    private static RegistryException absent(ConfigKey key, long versionId) {
+        return new RegistryException(
+                ErrorCode.NOT_FOUND, "version: " + versionId + " (expected: one in the history of " + key + ")");
     }
 
     /**
-     * Stores the entry of a version again, with its type, application, description and tags.
+     * Stores the entry of a {@linkplain #restorable version} again, with its type, application, description and tags. That
+     * works even if the version has left the history since. A text from before the entry's encryption is encrypted.
      *
      * @param expectedMd5 that of the present text, or empty for an absent entry; null for an unconditional write
-     * @return fails with {@code NOT_FOUND} if the entry has no such version, and like a publication if the MD5 differs
+     * @return fails like a publication if the MD5 differs
      */
     public CompletionStage<@Nullable Void> rollBack(
-            Origin origin, ConfigKey key, long versionId, @Nullable String expectedMd5, String message) {
-        ConfigNames.key(key.namespace(), key.group(), key.dataId());
-        // The limits are checked against the version, so this member must have it.
+            Origin origin, ConfigVersion version, @Nullable String expectedMd5, String message) {
+        ConfigKey key = version.key();
         return log.whenCurrent(() -> {
                     PersistentState state = store.state();
-                    ConfigVersion version = state.history().version(versionId);
-                    if (version != null && version.key().equals(key) && version.gray() != null) {
-                        throw Drafts.invalid(
-                                "version",
-                                versionId + " of the gray release " + version.grayName(),
-                                "one of the base text; only a promotion gives a gray text to everybody");
+                    ConfigEntry present = state.configuration().get(key);
+                    limits.checkRoom(state.textCount(), present == null ? 1 : 0);
+                    WriteContext context = context(origin, message);
+                    ConfigEdit edit = edit(state, version);
+                    if (edit == null) {
+                        return log.propose(new ConfigCommand.RollBackConfig(key, version.id(), expectedMd5, context));
                     }
-                    limits.checkRoom(state.textCount(), state.configuration().containsKey(key) ? 0 : 1);
-                    return log.propose(
-                            new ConfigCommand.RollBackConfig(key, versionId, expectedMd5, context(origin, message)));
+                    // An absent entry would pass the condition of a publication.
+                    if (present == null && expectedMd5 != null && !expectedMd5.isEmpty()) {
+                        return CompletableFuture.completedFuture(CommandResult.CONFLICT);
+                    }
+                    return log.propose(new ConfigCommand.PublishConfig(key, edit, expectedMd5, context));
                 })
                 .thenAccept(result -> {
                     if (result == CommandResult.ABSENT) {
-                        throw new RegistryException(
-                                ErrorCode.NOT_FOUND,
-                                "version: " + versionId + " (expected: one in the history of " + key + ")");
+                        throw absent(key, version.id());
                     }
                     ConfigOperator.checkNoConflict(result);
                 });
+    }
+
+    /** Returns what a command must carry to restore a version; null if its id is enough. */
+    @Nullable
+    ConfigEdit edit(PersistentState state, ConfigVersion version) {
+        ConfigKey key = version.key();
+        ConfigEntry entry = version.entry();
+        if (encryption.lacks(key, entry)) {
+            ConfigEntry present = state.configuration().get(key);
+            return new Drafts(store, limits.textBytes())
+                    .edit(encryption.encrypt(key, encryption.copy(key, entry, key), present), "");
+        }
+        ConfigVersion stored = state.history().version(version.id());
+        return stored != null && stored.entry().equals(entry) ? null : ConfigEdit.of(entry);
     }
 
     /**
@@ -167,7 +253,7 @@ public final class HistoryOperator {
                         "gray releases of " + key + ": " + String.join(", ", releases)
                                 + " (expected: none, since their texts would outlast the purge; stop or promote them first)");
             }
-            int versions = store.state().history().versions(key).size();
+            int versions = changes(store.state(), key).size();
             return log.propose(new ConfigCommand.PurgeHistory(key, ids.getAsLong()))
                     .thenApply(done -> versions);
         });

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * derives the plan from its state, so the command holds only the token. It covers plain texts: a gray release stays, unless
  * its entry is deleted.
  *
- * <p>If a definition of Dubbo was deleted and written again, and only the version of the deletion is gone, the plan
- * takes it for new and deletes it.
+ * <p>From feature level 14, it leaves out the entries that Dubbo generates, since they describe the running processes.
  *
  * @param steps in key order
  * @param incomplete the entries whose state at that time is no longer known, or was dated by a wrong clock, in key order; they stay as they are.
@@ -85,14 +84,19 @@ public record Rewind(
         List<Step> steps = new ArrayList<>();
         List<ConfigKey> incomplete = new ArrayList<>();
         for (ConfigKey key : keys) {
+            if (state.isVersion2() && Dubbo.isGenerated(key.group(), key.dataId())) {
+                continue;
+            }
             ConfigEntry current = state.configuration().get(key);
-            List<ConfigVersion> versions = history.versions(key).stream()
-                    .filter(version -> version.gray() == null)
-                    .toList();
+            List<ConfigVersion> writes = ofBaseText(history.versions(key));
+            List<ConfigVersion> versions = state.isVersion2() ? ofBaseText(history.changes(key, current)) : writes;
             ConfigVersion next = firstAfter(versions, atMillis);
+            ConfigVersion nextWrite = firstAfter(writes, atMillis);
             ConfigEntry then =
                     next == null ? current : next.change() == ConfigVersion.Change.CREATED ? null : next.entry();
             if (then != null && then.changedMillis() > atMillis
+                    // What is left of a rollback tells nothing.
+                    || nextWrite != null && (next == null || nextWrite.id() < next.id())
                     || rules != HistoryRules.LEVEL_3
                             && next != null
                             && isMisdated(next, versions, atMillis, nowMillis)) {
@@ -111,6 +115,10 @@ public record Rewind(
                         .toList(),
                 deletionsKnown,
                 token(steps, incomplete, deletionsKnown));
+    }
+
+    private static List<ConfigVersion> ofBaseText(List<ConfigVersion> versions) {
+        return versions.stream().filter(version -> version.gray() == null).toList();
     }
 
     private static @Nullable ConfigVersion firstAfter(List<ConfigVersion> newestFirst, long atMillis) {

@@ -24,6 +24,7 @@ import io.registry.server.core.persistent.PersistentStore;
 import io.registry.server.core.persistent.Rewind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -77,6 +78,69 @@ class ConfigOperatorTest {
         assertThat(store.state()).isSameAs(before);
     }
 
+    /** A write is a text, or - for a deletion, with 1 or 2 before it if it is part of a rollback. P is a placeholder. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "30 | good bad 1padded 2good         | UPDATED bad, UPDATED good, CREATED good",
+                "30 | good 1P1 1P2 2-                | DELETED good, CREATED good",
+                "30 | good 1P1 -                     | DELETED good, CREATED good",
+                "30 | good - 1padded 2good later     | UPDATED good, CREATED good, DELETED good, CREATED good",
+                "30 | good bad 1padded later         | UPDATED padded, UPDATED bad, UPDATED good, CREATED good",
+                "2  | good bad 1padded 2good later   | UPDATED good"
+            })
+    void theTwoWritesOfARollbackAreOneChange(int kept, String writes, String changes) {
+        write(member(FeatureLevel.VERSION_2_0, kept, 0), writes);
+
+        assertThat(history.versions(KEY))
+                .extracting(version -> version.change() + " " + version.entry().text())
+                .containsExactly(changes.split(", "));
+        for (ConfigVersion write : store.state().history().versions(KEY)) {
+            assertThat(history.version(write.id()))
+                    .isIn(kept == 2 ? Arrays.asList(null, history.versions(KEY).get(0)) : history.versions(KEY));
+        }
+        assertThat(history.deleted(""))
+                .allMatch(version -> version.entry().text().equals("good"));
+    }
+
+    @Test
+    void aRestoredEntryGoesBackToItsExactText() {
+        write(configuration, "good - 1padded 2good later");
+
+        await(history.rollBack(ALICE, history.versions(KEY).get(1), null, ""));
+
+        assertThat(entry().text()).isEqualTo("good");
+    }
+
+    @Test
+    void aRewindStoresNoInterimTextAndSparesDubbosEntries() {
+        ConfigOperator member = member(FeatureLevel.VERSION_2_0, 30, 0);
+        write(member, "good 1P1");
+        long between = time.wallMillis();
+        write(member, "2-");
+        await(member.publish(ALICE, new ConfigKey("", "mapping", "com.example.Orders"), text("orders"), ""));
+
+        await(member.history().rewind(ALICE, "", between, null, true));
+
+        assertThat(entry().text()).isEqualTo("good");
+        assertThat(member.all()).hasSize(2);
+
+        write(member(FeatureLevel.VERSION_2_0, 1, 0), "1P2 2-");
+        assertThat(history.preview("", between).incomplete()).containsExactly(KEY);
+    }
+
+    private void write(ConfigOperator member, String writes) {
+        for (String write : writes.split(" ", -1)) {
+            time.advance(Duration.ofSeconds(1));
+            String text = write.replaceFirst("^[12]", "");
+            String message = text.equals(write) ? "" : Heal.message(write.charAt(0) - '0', "");
+            ConfigOperator.Draft draft =
+                    text(text.replace("P", "registry-rollback: ")).withMessage(message);
+            await(text.equals("-") ? member.remove(ALICE, KEY, "", message) : member.publish(ALICE, KEY, draft, ""));
+        }
+    }
+
     @Test
     void aDeletedEntryComesBackWhole() {
         publish(new ConfigOperator.Draft("{}", "json", "", "shop", "about", List.of("x")), "");
@@ -84,11 +148,11 @@ class ConfigOperatorTest {
         await(configuration.remove(ALICE, KEY));
         long version = history.deleted("").get(0).id();
 
-        assertThatThrownBy(() -> await(history.rollBack(ALICE, new ConfigKey("other", "G", "a"), version, null, "")))
+        assertThatThrownBy(() -> history.restorable(new ConfigKey("other", "G", "a"), version))
                 .hasMessageContaining("version: " + version);
-        assertThatThrownBy(() -> await(history.rollBack(ALICE, KEY, version, before.md5(), "")))
+        assertThatThrownBy(() -> await(history.rollBack(ALICE, history.restorable(KEY, version), before.md5(), "")))
                 .hasMessageContaining(ConfigOperator.CAS_FAILED);
-        await(history.rollBack(ALICE, KEY, version, "", ""));
+        await(history.rollBack(ALICE, history.restorable(KEY, version), "", ""));
 
         assertThat(entry()).usingRecursiveComparison().ignoringFields("writeId").isEqualTo(before);
         assertThat(history.deleted("")).isEmpty();

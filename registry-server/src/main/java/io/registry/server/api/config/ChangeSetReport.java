@@ -12,8 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a change set, or to its check. */
-record ChangeSetReport(@Nullable String id, List<Row> entries) {
+/** The answer to a change set, or to its check. Only one that heals has the fields of {@link Healing.Writes}. */
+record ChangeSetReport(
+        @Nullable String id,
+        List<Row> entries,
+        @Nullable Integer writes,
+        @Nullable String warning) {
 
     /** No valid name is longer. */
     private static final int NAME_MAX = 256;
@@ -41,7 +45,7 @@ record ChangeSetReport(@Nullable String id, List<Row> entries) {
     }
 
     static ChangeSetReport of(@Nullable String id, List<Outcome> outcomes) {
-        return new ChangeSetReport(id, outcomes.stream().map(Row::of).toList());
+        return new ChangeSetReport(id, outcomes.stream().map(Row::of).toList(), null, null);
     }
 
     static Response response(ChangeSet.Result result) {

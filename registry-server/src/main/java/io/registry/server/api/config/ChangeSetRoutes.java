@@ -5,6 +5,7 @@ import io.registry.server.core.config.ChangeSet;
 import io.registry.server.core.config.ChangeSets;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.http.Access;
 import io.registry.server.http.HttpCall;
@@ -56,17 +57,19 @@ final class ChangeSetRoutes {
 
     record ChangeSetLimits(int entries, int bytes) {}
 
+    private final SetRollbacks rollbacks;
     private final ChangeSetCalls changeSets;
     private final ConfigOperator configuration;
 
-    ChangeSetRoutes(ChangeSetCalls changeSets) {
-        this.changeSets = changeSets;
+    ChangeSetRoutes(SetRollbacks rollbacks) {
+        this.rollbacks = rollbacks;
+        this.changeSets = rollbacks.changeSets();
         this.configuration = changeSets.calls().configuration();
     }
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/config/changes", Access.PER_ITEM)
-                .post("", Rollbacks.refuse(applyOperation()))
+                .post("", applyOperation().params(Rollbacks.HEAL))
                 .post("/check", checkOperation())
                 .with(Access.ANY_USER)
                 .get("/limits", limitsOperation());
@@ -89,7 +92,12 @@ final class ChangeSetRoutes {
     }
 
     private Response apply(HttpCall call) {
-        ChangeSets.Checked checked = changeSets.check(call, read(call, true), Rule.OPERATE);
+        ChangeSet set = read(call, true);
+        Heal heal = call.params().get(Rollbacks.HEAL);
+        ChangeSets.Checked checked = changeSets.check(call, set, Rule.OPERATE);
+        if (heal != null) {
+            return rollbacks.apply(call, heal, set, checked);
+        }
         return ChangeSetReport.response(
                 call.await(changeSets.apply(checked, changeSets.calls().auditor(call))));
     }

@@ -13,6 +13,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigTexts;
 import io.registry.server.core.model.config.GrayRelease;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.HttpCall;
 import io.registry.server.http.NacosDialect;
 import io.registry.server.http.Param;
@@ -39,6 +40,7 @@ final class ConfigCalls {
     static final Param<String> TAG = Param.text("tag", "Reads, publishes or removes the gray release of this tag.");
     static final Param.Given<String> MESSAGE = Param.text(
                     "message", "The reason for the change, in up to 1,024 characters. The history shows it.")
+            .where(text -> !TwoWrites.isMarked(text), "another beginning, since this one marks a rollback's writes")
             .orElse("");
 
     private static final Param<String> CAS = Param.text(

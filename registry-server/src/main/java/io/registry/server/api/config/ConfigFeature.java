@@ -52,16 +52,18 @@ public final class ConfigFeature implements Feature {
     @Override
     public void routes(Routes routes) {
         ConfigCalls calls = new ConfigCalls(node.configuration(), node.audit());
-        Rollbacks rollbacks =
-                new Rollbacks(calls, listeners::ask, node.threads().scheduler("registry-rollbacks", 2));
+        Healing healing = new Healing(listeners::ask, node.threads().scheduler("registry-rollbacks", 2));
+        Rollbacks rollbacks = new Rollbacks(calls, healing);
         new ConfigRoutes(calls, rollbacks, polls, longTexts, node.policy(), node.nanos()).addTo(routes);
         listeners.addTo(routes);
         new CheckRoutes(node.configuration()).addTo(routes);
-        new ChangeSetRoutes(new ChangeSetCalls(calls, node.policy())).addTo(routes);
+        SetRollbacks sets = new SetRollbacks(new ChangeSetCalls(calls, node.policy()), rollbacks, healing);
+        new ChangeSetRoutes(sets).addTo(routes);
+        new UndoRoutes(sets).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts, node.policy()).addTo(routes);
         new HistoryImportRoutes(calls).addTo(routes);
-        new RollbackRoutes(calls, rollbacks, node.policy()).addTo(routes);
+        new RollbackRoutes(calls, rollbacks, healing, node.policy()).addTo(routes);
     }
 
     @Override

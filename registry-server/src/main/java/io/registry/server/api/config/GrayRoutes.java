@@ -69,7 +69,7 @@ final class GrayRoutes {
                 .get("/list", listOperation(routes), Watch.LOCAL)
                 .with(WRITE)
                 .put("", putOperation())
-                .delete("", Rollbacks.offer(stopOperation(), call -> rollbacks.stop(call, stopped(call.params()))))
+                .delete("", Rollbacks.healing(stopOperation()))
                 .post("/promote", promoteOperation());
         routes.under(ConfigRoutes.V3, READ)
                 .get("/beta", betaOperation())
@@ -181,7 +181,7 @@ final class GrayRoutes {
     private Operation stopOperation() {
         return Operation.of(
                         "Stops a gray release, so that its clients go back. casMd5 is that of the release; a conflict has status 409.",
-                        RollbackRoutes.withConflicts(this::stop))
+                        call -> rollbacks.stop(call, stopped(call.params())))
                 .params(ConfigParams.KEY, NAME, ConfigCalls.CONDITION, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
     }
@@ -190,14 +190,6 @@ final class GrayRoutes {
         params.refuse(CAS_INSTEAD, GRAY_MD5);
         GrayParams.refuseRule(params, "none, since a stop ends the whole release; PUT narrows it");
         return params.get(NAME);
-    }
-
-    private Response stop(HttpCall call) {
-        String name = stopped(call.params());
-        ConfigKey key = call.params().get(ConfigParams.KEY);
-        String md5 = ConfigCalls.casMd5(call);
-        String message = call.params().get(ConfigCalls.MESSAGE);
-        return await(call, "grayName=" + name, configuration.gray().stop(call.origin(), key, name, md5, message));
     }
 
     private Operation promoteOperation() {

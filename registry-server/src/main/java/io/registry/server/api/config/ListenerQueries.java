@@ -57,6 +57,8 @@ final class ListenerQueries {
 
     record Address(String ip) {}
 
+    record Entries(List<ConfigKey> keys) {}
+
     /** The misspelled name is that of Nacos. */
     record V1Status(
             int collectStatus,
@@ -80,6 +82,8 @@ final class ListenerQueries {
 
     private static final PeerCall<ConfigKey, Found> OF_ENTRY =
             PeerCall.json("config.listeners", ConfigKey.class, Found.class);
+    private static final PeerCall<Entries, Found> OF_ENTRIES =
+            PeerCall.json("config.listeners.many", Entries.class, Found.class);
     private static final PeerCall<Address, Found> OF_ADDRESS =
             PeerCall.json("config.listened", Address.class, Found.class);
     private static final String ENTRY_SUMMARY =
@@ -105,6 +109,7 @@ final class ListenerQueries {
         this.members = members;
         this.policy = policy;
         members.handle(OF_ENTRY, this::local);
+        members.handle(OF_ENTRIES, this::local);
         members.handle(OF_ADDRESS, this::local);
     }
 
@@ -119,8 +124,9 @@ final class ListenerQueries {
     }
 
     /** Asks all members, and does not block. */
-    CompletableFuture<List<MemberResult<Found>>> ask(ConfigKey key) {
-        return members.askAll(OF_ENTRY, key);
+    CompletableFuture<List<MemberResult<Found>>> ask(List<ConfigKey> keys) {
+        // Members of 1.7.0 know only the first call. That goes in 2.1.0.
+        return keys.size() == 1 ? members.askAll(OF_ENTRY, keys.get(0)) : members.askAll(OF_ENTRIES, new Entries(keys));
     }
 
     private Operation ofEntryV1Operation(Routes routes) {
@@ -209,8 +215,14 @@ final class ListenerQueries {
     }
 
     private Found local(ConfigKey key) {
-        return found(HttpCall.await(connected.list(key, LISTENERS_MAX + 1, polls), "listeners").listeners().stream()
-                .map(view -> Map.entry(key, view)));
+        return local(new Entries(List.of(key)));
+    }
+
+    private Found local(Entries entries) {
+        return found(entries.keys().stream()
+                .flatMap(key ->
+                        HttpCall.await(connected.list(key, LISTENERS_MAX + 1, polls), "listeners").listeners().stream()
+                                .map(view -> Map.entry(key, view))));
     }
 
     private Found local(Address address) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletionsKnown false if an entry of that time may have been deleted without a trace
  * @param unknownCount the entries whose state at that time is no longer known; they stay as they are
  * @param grayCount the gray releases that stay in force; left out if there are none
+ * @param warning only after a rewind: why an application may keep its values
  * @param entries only in a preview; the unknown ones come first
  */
 record RewindReport(
@@ -32,6 +33,7 @@ record RewindReport(
         long deleteCount,
         long unknownCount,
         @Nullable Long grayCount,
+        @Nullable String warning,
         @Nullable Page<RewindEntry> entries) {
 
     /**
@@ -72,14 +74,15 @@ record RewindReport(
                         plan.incomplete().stream().map(RewindEntry::unknown),
                         plan.steps().stream().map(RewindEntry::of))
                 .toList();
-        return of(plan, grayCount, PageBody.rows(paging.of(rows), row -> row));
+        return of(plan, grayCount, null, PageBody.rows(paging.of(rows), row -> row));
     }
 
-    static RewindReport done(Rewind plan, long grayCount) {
-        return of(plan, grayCount, null);
+    static RewindReport done(Rewind plan, long grayCount, @Nullable String warning) {
+        return of(plan, grayCount, warning, null);
     }
 
-    private static RewindReport of(Rewind plan, long grayCount, @Nullable Page<RewindEntry> entries) {
+    private static RewindReport of(
+            Rewind plan, long grayCount, @Nullable String warning, @Nullable Page<RewindEntry> entries) {
         return new RewindReport(
                 plan.namespace(),
                 plan.atMillis(),
@@ -91,6 +94,7 @@ record RewindReport(
                 count(plan, Rewind.Action.DELETE),
                 plan.incomplete().size(),
                 grayCount == 0 ? null : grayCount,
+                warning,
                 entries);
     }
 

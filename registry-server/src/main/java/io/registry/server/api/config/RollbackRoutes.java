@@ -77,18 +77,20 @@ final class RollbackRoutes {
     private final HistoryOperator history;
     private final ConfigCalls calls;
     private final Rollbacks rollbacks;
+    private final Healing healing;
     private final AccessPolicy policy;
 
-    RollbackRoutes(ConfigCalls calls, Rollbacks rollbacks, AccessPolicy policy) {
+    RollbackRoutes(ConfigCalls calls, Rollbacks rollbacks, Healing healing, AccessPolicy policy) {
         this.policy = policy;
         this.history = calls.configuration().history();
         this.calls = calls;
         this.rollbacks = rollbacks;
+        this.healing = healing;
     }
 
     void addTo(Routes routes) {
         routes.under("/v3/admin/cs/history", Access.configure(ConfigParams.ENTRY))
-                .post("/rollback", Rollbacks.offer(rollBackOperation(), rollbacks::rollBack))
+                .post("/rollback", Rollbacks.healing(rollBackOperation()))
                 .with(Access.browse(ConfigParams.ALL_ENTRIES))
                 .get("/deleted", deletedOperation(routes), Watch.LOCAL)
                 .with(Access.inspect(REWOUND))
@@ -102,18 +104,9 @@ final class RollbackRoutes {
     private Operation rollBackOperation() {
         return Operation.of(
                         "Stores a version of an entry again, also of a deleted one. A conflict has status 409.",
-                        withConflicts(this::rollBack))
+                        rollbacks::rollBack)
                 .params(ConfigParams.KEY, VERSION, CAS, CAS_HEADER, ConfigCalls.MESSAGE)
                 .returns(Boolean.class);
-    }
-
-    private Response rollBack(HttpCall call) {
-        ConfigKey key = call.params().get(ConfigParams.KEY);
-        long version = call.params().get(VERSION);
-        var write = history.rollBack(
-                call.origin(), key, version, expectedMd5(call), call.params().get(ConfigCalls.MESSAGE));
-        call.await(WriteOutcomes.audited(write, key + " version=" + version, calls.auditor(call)));
-        return RecordJson.success(true);
     }
 
     static @Nullable String expectedMd5(HttpCall call) {
@@ -189,13 +182,21 @@ final class RollbackRoutes {
         String namespace = params.get(NAMESPACE);
         long at = params.get(AT);
         Consumer<String> auditor = calls.auditor(call);
+        // Afterwards, the long polls of these entries would have ended.
+        call.await(calls.configuration().catchUp());
+        String warning = healing.unhealed(
+                call,
+                history.preview(namespace, at).steps().stream()
+                        .map(Rewind.Step::key)
+                        .toList(),
+                "a rewind does not heal; for such a client, roll its entry back to the same version");
         CompletionStage<Rewind> write =
                 history.rewind(call.origin(), namespace, at, params.get(TOKEN), params.get(EVEN_IF_INCOMPLETE));
         CompletionStage<RewindReport> report = WriteOutcomes.audited(
                         write, "namespaceId=" + namespace + " atMillis=" + at, auditor)
                 .thenApply(plan -> {
                     plan.steps().forEach(step -> auditor.accept(detail(step)));
-                    return RewindReport.done(plan, history.grayReleasesAfter(plan));
+                    return RewindReport.done(plan, history.grayReleasesAfter(plan), warning);
                 });
         return RecordJson.success(call.await(report));
     }

@@ -38,6 +38,10 @@ final class VersionRoutes {
 
     static final Param<Long> VERSION_ID = Param.natural("nid", "The id of a version, from the entry's history.");
 
+    static final Param.Given<String> CHANGE_SET = Param.text("id", "The id of a change set.")
+            .where(id -> id.matches("[0-9a-f]{16}"), "the id of a change set, which has 16 hexadecimal digits")
+            .required();
+
     private static final Param.Given<Long> VERSION = VERSION_ID.required();
     private static final Param.Given<Long> ENTRY_ID =
             Param.natural("id", "The id of the entry, not of a version.").required();
@@ -97,6 +101,8 @@ final class VersionRoutes {
         addV1(routes);
         add(routes, List.of("/v2/cs/history"), Api.V2, Watch.NEVER);
         add(routes, List.of("/v3/admin/cs/history", "/v3/console/cs/history"), Api.V3, Watch.LOCAL);
+        routes.under("/v3/admin/cs/history", Access.browse(ConfigParams.ALL_ENTRIES))
+                .get("/changeSet", changeSetOperation(routes));
     }
 
     private void addV1(Routes routes) {
@@ -200,13 +206,40 @@ final class VersionRoutes {
         ConfigEntry next =
                 version.gray() == null ? configuration.get(version.key()) : release == null ? null : release.entry();
         GrayRule nextRule = release == null ? null : release.rule();
-        for (ConfigVersion other : history.versions(version.key())) {
-            if (other.id() > version.id() && other.grayName().equals(version.grayName())) {
-                next = other.entry();
-                nextRule = other.gray();
-            }
+        ConfigVersion following = history.next(version);
+        if (following != null) {
+            next = following.entry();
+            nextRule = following.gray();
         }
         return VersionDiff.of(version, next, nextRule, configuration.encryption());
+    }
+
+    private Operation changeSetOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the versions of a change set that you may read, with the texts before and after it.",
+                        routes.limited(this::changeSet))
+                .params(ConfigParams.NAMESPACE, CHANGE_SET, PAGING)
+                .returns(Page.class, VersionDiff.class);
+    }
+
+    private Response changeSet(HttpCall call) {
+        Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
+        call.await(configuration.catchUp());
+        Page<ConfigVersion> page = call.params()
+                .get(PAGING)
+                .of(history
+                        .changeSet(
+                                call.params().get(ConfigParams.NAMESPACE),
+                                call.params().get(CHANGE_SET))
+                        .stream()
+                        .filter(version -> readable.test(version.key()))
+                        .toList());
+        return longTexts.encode(
+                page.pageItems().stream()
+                        .mapToLong(each -> 2L * each.entry().content().length())
+                        .sum(),
+                () -> ResultBody.success(
+                        PageBody.write(page, (version, body) -> body.rawValue(RecordJson.bytes(diff(version))))));
     }
 
     private Operation entriesV1Operation(Routes routes) {

@@ -81,8 +81,9 @@ final class ConfigFixture {
         ConfigCalls calls = new ConfigCalls(configuration, audit);
         Rollbacks rollbacks = new Rollbacks(
                 calls,
-                key -> CompletableFuture.completedFuture(List.of()),
-                Executors.newSingleThreadScheduledExecutor());
+                new Healing(
+                        key -> CompletableFuture.completedFuture(List.of()),
+                        Executors.newSingleThreadScheduledExecutor()));
         return new ConfigRoutes(calls, rollbacks, polls, new LongTexts(2 << 20, 1 << 20), policy(), () -> 0);
     }
 }

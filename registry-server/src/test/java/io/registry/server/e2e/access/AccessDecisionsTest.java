@@ -87,6 +87,27 @@ class AccessDecisionsTest {
         assertThat(team.json(one).post(changes).data().findValuesAsString("action"))
                 .containsExactly("created");
         assertThat(denials("setter")).containsExactly("POST " + changes);
+
+        String wide = "?id="
+                + required.http()
+                        .json(both.replace("\"a\",\"e", "\"b\",\"e"))
+                        .post(changes)
+                        .data()
+                        .path("id")
+                        .asString();
+        assertThat(team.get("/v3/admin/cs/history/changeSet" + wide).data().findValuesAsString("groupName"))
+                .containsExactly("SETS");
+        assertThat(team.post("/v3/admin/cs/history/undo" + wide).expect(403).body())
+                .doesNotContain("OTHERS");
+        String undo = "/v3/admin/cs/history/undo?id="
+                + team.json(one.replace("\"a\",\"e", "\"c\",\"e"))
+                        .post(changes)
+                        .data()
+                        .path("id")
+                        .asString();
+        reviewer.get(undo).ok();
+        reviewer.post(undo).expect(403);
+        team.post(undo).ok();
     }
 
     @Test

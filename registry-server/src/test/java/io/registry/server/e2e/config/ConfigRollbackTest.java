@@ -11,6 +11,7 @@ import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -39,22 +40,18 @@ class ConfigRollbackTest {
 
     @Test
     void aListenerHearsARollbackWhichIsAuditedAndCanBeTakenBack() {
-        publish("a&type=yaml", "good");
+        publish("a&type=toml", "good");
         publish("a&type=json", "bad");
         String nid = newest("a").path("id").asString();
         try (ConfigClient listener = ConfigClient.on(server, "G")) {
-            listener.ask(
-                    "ConfigBatchListenRequest",
-                    "",
-                    "configListenContexts",
-                    List.of(Map.of("dataId", "a", "group", "G", "tenant", namespace, "md5", md5("a"))));
+            listen(listener, "a");
 
             data("POST", HISTORY + "/rollback", "dataId=a&nid=" + nid + "&casMd5=" + md5("a"));
 
             assertThat(listener.awaitChange().text("dataId")).isEqualTo("a");
         }
         assertThat(text("a")).isEqualTo("good");
-        assertThat(data("GET", ENTRY, "dataId=a").path("type").asString()).isEqualTo("yaml");
+        assertThat(data("GET", ENTRY, "dataId=a").path("type").asString()).isEqualTo("toml");
         awaitAudit(namespace + "@@G@@a version=" + nid);
 
         data(
@@ -62,6 +59,106 @@ class ConfigRollbackTest {
                 HISTORY + "/rollback",
                 "dataId=a&nid=" + newest("a").path("id").asString());
         assertThat(text("a")).isEqualTo("bad");
+    }
+
+    /** Each change is NAME=TEXT, or NAME for a deletion. Returns the id of the set. */
+    private String commit(String... changes) {
+        List<Map<String, Object>> entries = new ArrayList<>();
+        for (String change : changes) {
+            String[] parts = change.split("=", 2);
+            Response present = send("GET", ENTRY, "dataId=" + parts[0]);
+            entries.add(Map.of(
+                    "groupName",
+                    "G",
+                    "dataId",
+                    parts[0],
+                    "expectedMd5",
+                    json(present).at("/data/md5").asString(""),
+                    parts.length == 1 ? "delete" : "content",
+                    parts.length == 1 ? true : parts[1]));
+        }
+        return server.http()
+                .json(JsonMapper.shared().writeValueAsString(Map.of("entries", entries)))
+                .post(ENTRY + "/changes?namespaceId=" + namespace)
+                .data()
+                .path("id")
+                .asString();
+    }
+
+    private Response undo(String method, String id) {
+        return http.exchange(method, HISTORY + "/undo?namespaceId=" + namespace + "&id=" + id);
+    }
+
+    @Test
+    void aChangeSetIsUndoneWholeAndOnlyAfterTheLaterOnes() {
+        commit("a=1", "gone=1");
+        String first = commit("a=2", "gone", "new=2");
+        String second = commit("a=3", "other=3");
+
+        assertThat(List.of(undo("GET", first), undo("POST", first)))
+                .allSatisfy(answer -> assertThat(answer.expect(409).body()).contains("G/a: changed since"));
+        assertThat(text("new")).isEqualTo("2");
+        undo("POST", second).ok();
+        assertThat(undo("GET", first).data().findValuesAsString("action"))
+                .containsExactly("updated", "created", "deleted");
+        String undoing = undo("POST", first).data().path("id").asString();
+
+        assertThat(data("GET", HISTORY + "/configs", "").findValuesAsString("dataId"))
+                .containsExactly("a", "gone")
+                .allMatch(dataId -> text(dataId).equals("1"));
+        assertThat(undo("POST", first).data().findValuesAsString("action")).containsOnly("unchanged");
+        undo("POST", undoing).ok();
+        assertThat(List.of(text("a"), text("new"))).containsOnly("2");
+        undo("POST", "0123456789abcdef").expect(404);
+        undo("POST", first + "&dataId=a").expect(400);
+        http.post(HISTORY + "/undo", "id", first).expect(404);
+    }
+
+    @Test
+    void aChangeSetThatHasLostAVersionOrGainedAReleaseIsNotUndone() {
+        String purged = commit("a=1", "b=1");
+        data("DELETE", HISTORY, "dataId=b");
+        String released = commit("c=1");
+        data("PUT", ENTRY + "/gray", "dataId=c&grayName=canary&percent=5&content=2");
+
+        assertThat(undo("POST", purged).expect(409).body()).contains("only 1 of its 2 versions");
+        undo("POST", released).expect(409);
+        assertThat(List.of(text("a"), text("c"))).containsOnly("1");
+    }
+
+    @Test
+    void theFirstWriteOfAnUndoingIsWholeAndBothAreOneChangeSet() {
+        commit("a.yaml=flag: true", "quiet.yaml=size: 1", "token=one");
+        String moved = commit("a.yaml=size: 2", "quiet.yaml=flag: true", "token=two");
+        try (ConfigClient listener = ConfigClient.on(server, "G")) {
+            listen(listener, "a.yaml");
+            listen(listener, "token");
+            var undoing = server.http().start("POST", HISTORY + "/undo", "namespaceId", namespace, "id", moved);
+
+            listener.awaitChange();
+            assertThat(List.of(text("a.yaml"), text("quiet.yaml"), text("token")))
+                    .containsExactly("\nflag: true", "size: 1", "one");
+            listen(listener, "a.yaml");
+
+            JsonNode done = undoing.join().data();
+            assertThat(done.path("warning").asString()).startsWith("G/token: made in one write");
+            assertThat(done.findValuesAsString("md5")).containsExactly(md5("a.yaml"), md5("quiet.yaml"), md5("token"));
+            assertThat(changes("a.yaml")).containsExactly("size: 2>flag: true", "flag: true>size: 2", ">flag: true");
+            assertThat(List.of("a.yaml", "quiet.yaml", "token"))
+                    .map(this::newest)
+                    .allMatch(row -> row.path("changeSetId").equals(done.path("id"))
+                            && row.path("message").asString().equals("undo of " + moved));
+            assertThat(undo("GET", done.path("id").asString()).data().findValuesAsString("action"))
+                    .containsExactly("updated", "updated", "updated");
+        }
+    }
+
+    private void listen(ConfigClient listener, String dataId) {
+        listener.ask(
+                "ConfigBatchListenRequest",
+                "",
+                "configListenContexts",
+                List.of(Map.of("dataId", dataId, "group", "G", "tenant", namespace, "md5", md5(dataId))));
     }
 
     @Test

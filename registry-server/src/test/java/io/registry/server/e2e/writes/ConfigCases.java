@@ -65,6 +65,13 @@ final class ConfigCases {
                         t -> published(t)
                                 .write(t.json(creation), "namespaceId=$$")
                                 .isDeclined(ENTRY));
+        cases.of("POST", "/v3/admin/cs/history/undo")
+                .on("created by the set", t -> {
+                    t.given(t.json(creation), "POST", "/v3/admin/cs/config/changes?namespaceId=$$");
+                    String id = t.find(VERSIONS, "\"changeSetId\":\"(\\w+)");
+                    t.write("namespaceId=$$&id=" + id).removes(ENTRY, set[0]);
+                })
+                .on("absent", t -> t.write("namespaceId=$$&id=0123456789abcdef").isDeclined(ENTRY));
         cases.of("PUT", "/v3/admin/cs/config/metadata")
                 .on("published", t -> published(t).write(labels).adds(ENTRY, labelled))
                 .on("implied", t -> inBeta(t).write(labels).isDeclined(GRAY))

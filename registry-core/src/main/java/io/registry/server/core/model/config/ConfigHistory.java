@@ -94,9 +94,19 @@ public final class ConfigHistory {
         return byId.tailMap(id, false).values();
     }
 
-    /** Returns the versions of an entry and of its gray releases, the newest first. */
+    /** Returns a version for each write of an entry and of its gray releases, the newest first. */
     public List<ConfigVersion> versions(ConfigKey key) {
         return List.copyOf(versionsOf(key).versions().descendingMap().values());
+    }
+
+    /**
+     * Like {@link #versions}, with one version for the {@link TwoWrites} of a rollback. That has the id of the first, and
+     * the time and author of the second. A first write that nothing has finished keeps its mark.
+     *
+     * @param present the entry; null if it is absent
+     */
+    public List<ConfigVersion> changes(ConfigKey key, @Nullable ConfigEntry present) {
+        return TwoWrites.joined(versionsOf(key).versions().values(), present);
     }
 
     /** Returns the latest version of the plain text. */

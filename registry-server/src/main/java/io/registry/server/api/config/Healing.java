@@ -1,0 +1,283 @@
+package io.registry.server.api.config;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.server.api.config.ListenerQueries.Found;
+import io.registry.server.api.config.ListenerQueries.Listener;
+import io.registry.server.core.config.Heal;
+import io.registry.server.core.member.MemberResult;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.core.push.ListenerOutcome.Refresh;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Response;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a way back reach Nacos's clients. Once a listener of nacos-client has thrown, it is not called for the text that it
+ * had before, and Spring Cloud Alibaba keeps the bad values. So an {@link Interim} text is written first.
+ *
+ * <p><b>Threading</b>: blocks a Tomcat thread until the first write commits. The wait and the second write hold no thread.
+ */
+final class Healing {
+
+    private static final String ONE_WRITE =
+            "made in one write, which may not reach a Nacos client whose refresh has failed: ";
+    private static final long WAIT_SECONDS = 10;
+    private static final long POLL_MILLIS = 250;
+    private static final int NAMES_MAX = 5;
+
+    /** Each holds its texts while it waits. */
+    private static final int WAITING_MAX = 32;
+
+    /** {@code warning} says why an application may not be healed. */
+    record Writes(int writes, @Nullable String warning) {}
+
+    /**
+     * A text that goes back.
+     *
+     * @param md5 of the text that is replaced; empty for none
+     * @param release empty for the base text
+     * @param deletes whether its clients have no text afterwards
+     */
+    record Step(ConfigKey key, String md5, String release, Interim interim, boolean deletes) {
+        boolean endsReleases() {
+            return deletes && release.isEmpty();
+        }
+    }
+
+    /** The writes of one call. All but the second block, and throw if they are refused. */
+    interface WayBack {
+        void once();
+
+        /** Writes the interim texts of these steps, and returns the MD5s under which they are stored. */
+        Map<ConfigKey, String> first(List<Step> steps);
+
+        CompletionStage<@Nullable Void> second(Map<ConfigKey, String> md5s);
+
+        Response response(Writes writes);
+    }
+
+    /** The listeners that do not report their outcome, and the members that did not answer. */
+    private record Audience(Map<ConfigKey, List<Listener>> listeners, List<String> silent) {
+
+        static Audience of(List<MemberResult<Found>> members) {
+            return new Audience(
+                    members.stream()
+                            .flatMap(member -> Stream.ofNullable(member.value()))
+                            .flatMap(found -> found.listeners().stream())
+                            .filter(each -> each.refresh() != Refresh.QUIET)
+                            .collect(Collectors.groupingBy(Listener::key)),
+                    members.stream()
+                            .filter(member -> member.value() == null)
+                            .map(member -> member.member().http())
+                            .toList());
+        }
+
+        List<Listener> of(ConfigKey key) {
+            return listeners.getOrDefault(key, List.of());
+        }
+
+        /** One that is current with another text belongs to another release. */
+        List<Listener> affected(Step step) {
+            return of(step.key()).stream()
+                    .filter(each -> each.md5().equals(step.md5()) || isBehind(each))
+                    .toList();
+        }
+
+        Stream<String> doubts() {
+            return silent.stream()
+                    .map(member -> "the member " + member + " does not answer, so its listeners are unknown");
+        }
+    }
+
+    private final Function<List<ConfigKey>, CompletableFuture<List<MemberResult<Found>>>> listeners;
+    private final ScheduledExecutorService timer;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+    /** {@code listeners} asks all members. {@code timer} also starts the second writes, whose syntax check may block. */
+    Healing(
+            Function<List<ConfigKey>, CompletableFuture<List<MemberResult<Found>>>> listeners,
+            ScheduledExecutorService timer) {
+        this.listeners = listeners;
+        this.timer = timer;
+    }
+
+    private Audience audience(HttpCall call, List<ConfigKey> keys) {
+        return Audience.of(keys.isEmpty() ? List.of() : call.await(listeners.apply(keys)));
+    }
+
+    /** Returns the warning for entries that are about to go back in one write; null if no listener needs more. */
+    @Nullable
+    String unhealed(HttpCall call, List<ConfigKey> keys, String obstacle) {
+        Audience audience = audience(call, keys);
+        List<ConfigKey> heard =
+                keys.stream().filter(audience.listeners()::containsKey).toList();
+        return warning(heard.isEmpty() ? List.of() : List.of(names(heard) + ONE_WRITE + obstacle), audience);
+    }
+
+    /** Without a listener that needs an interim text, this is the one write that the caller has asked for. */
+    Response run(HttpCall call, Heal heal, List<Step> steps, WayBack way) {
+        Audience audience = audience(call, steps.stream().map(Step::key).toList());
+        boolean always = heal == Heal.ALWAYS;
+        List<Step> twice = new ArrayList<>();
+        Map<String, List<ConfigKey>> obstacles = new LinkedHashMap<>();
+        Map<ConfigKey, Set<String>> addresses = new HashMap<>();
+        for (Step step : steps) {
+            List<Listener> affected = audience.affected(step);
+            boolean needed = always
+                    ? !affected.isEmpty()
+                    : affected.stream().anyMatch(each -> each.refresh() == Refresh.RETRYING);
+            boolean possible = step.interim().draft() != null;
+            if (possible && (needed || always && !audience.silent().isEmpty())) {
+                twice.add(step);
+                addresses.put(
+                        step.key(), affected.stream().map(Listener::address).collect(Collectors.toSet()));
+            }
+            String obstacle = needed && !possible
+                    ? step.interim().obstacle()
+                    : always
+                                    && step.endsReleases()
+                                    && affected.size() < audience.of(step.key()).size()
+                            ? "a deletion does not take back the values of a gray release"
+                            : "";
+            if (!obstacle.isEmpty()) {
+                obstacles.computeIfAbsent(obstacle, any -> new ArrayList<>()).add(step.key());
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        obstacles.forEach(
+                (obstacle, keys) -> warnings.add((steps.size() > 1 ? names(keys) : "") + ONE_WRITE + obstacle));
+        Map<ConfigKey, String> written = twice.isEmpty() ? null : first(way, twice, warnings);
+        if (written == null) {
+            way.once();
+            return way.response(new Writes(1, warning(warnings, audience)));
+        }
+        Wait wait = new Wait(written, addresses, audience);
+        // Before 2.3, nacos-client confirms while Spring has yet to read the entry again, and an absent one replaces
+        // nothing.
+        return call.respondLater(wait.start(twice.stream().anyMatch(Step::deletes))
+                .thenComposeAsync(any -> way.second(written), timer)
+                .whenComplete((done, failure) -> waiting.release())
+                .thenApply(done -> way.response(new Writes(2, wait.warning(warnings))))
+                .exceptionally(RollbackRoutes::conflictOrThrow));
+    }
+
+    /** Returns null, and adds a warning, if it was refused. That must not block the way back. */
+    private @Nullable Map<ConfigKey, String> first(WayBack way, List<Step> steps, List<String> warnings) {
+        if (!waiting.tryAcquire()) {
+            warnings.add(ONE_WRITE + WAITING_MAX + " rollbacks are waiting on this member");
+            return null;
+        }
+        try {
+            return way.first(steps);
+        } catch (RuntimeException e) {
+            waiting.release();
+            // After these two errors, the write may have been made.
+            if (e instanceof RegistryException refusal
+                    && refusal.code() != ErrorCode.NO_LEADER
+                    && refusal.code() != ErrorCode.OVERLOADED) {
+                warnings.add(ONE_WRITE + refusal.getMessage());
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private static @Nullable String warning(List<String> warnings, Audience audience) {
+        String all = Stream.concat(warnings.stream(), audience.doubts()).collect(Collectors.joining("; "));
+        return all.isEmpty() ? null : all;
+    }
+
+    static String names(Collection<ConfigKey> keys) {
+        return keys.stream()
+                .limit(NAMES_MAX)
+                .map(key -> key.group() + "/" + key.dataId())
+                .collect(Collectors.joining(
+                        ", ", "", keys.size() > NAMES_MAX ? " and " + (keys.size() - NAMES_MAX) + " more: " : ": "));
+    }
+
+    private static boolean isBehind(Listener listener) {
+        return Boolean.FALSE.equals(listener.current());
+    }
+
+    /** The time between the two writes. */
+    private final class Wait {
+        private final Map<ConfigKey, String> md5s;
+        private final Map<ConfigKey, Set<String>> addresses;
+        private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+        private volatile Audience last;
+
+        Wait(Map<ConfigKey, String> md5s, Map<ConfigKey, Set<String>> addresses, Audience before) {
+            this.md5s = md5s;
+            this.addresses = addresses;
+            this.last = before;
+        }
+
+        /** Ends once all have confirmed, unless it is to last {@code whole}. */
+        CompletionStage<Boolean> start(boolean whole) {
+            CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+            var unused = timer.schedule(() -> elapsed.complete(over.complete(false)), WAIT_SECONDS, TimeUnit.SECONDS);
+            poll();
+            return whole ? elapsed : over;
+        }
+
+        private void poll() {
+            Consumer<List<MemberResult<Found>>> judge = members -> {
+                if (over.isDone()) {
+                    return;
+                }
+                last = Audience.of(members);
+                if (last.silent().isEmpty() && isConfirmed()) {
+                    over.complete(true);
+                } else {
+                    poll();
+                }
+            };
+            Runnable ask = () -> {
+                var unused = listeners.apply(List.copyOf(md5s.keySet())).thenAcceptAsync(judge, timer);
+            };
+            var unused = timer.schedule(ask, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        /**
+         * Returns whether all addresses listen with the new MD5s, which nacos-client from 2.3 does after its listeners ran.
+         * A long poll is not listed meanwhile, and a member that lags takes the holders of the old text for current.
+         */
+        private boolean isConfirmed() {
+            return addresses.entrySet().stream().allMatch(entry -> {
+                List<Listener> now = last.of(entry.getKey());
+                Set<String> missing = new HashSet<>(entry.getValue());
+                now.stream()
+                        .filter(each -> each.md5().equals(md5s.get(entry.getKey())))
+                        .forEach(each -> missing.remove(each.address()));
+                return missing.isEmpty() && now.stream().noneMatch(Healing::isBehind);
+            });
+        }
+
+        @Nullable
+        String warning(List<String> earlier) {
+            List<String> all = new ArrayList<>(earlier);
+            if (!isConfirmed()) {
+                all.add("not all listeners confirmed the first write; check their applications");
+            }
+            return Healing.warning(all, last);
+        }
+    }
+}
