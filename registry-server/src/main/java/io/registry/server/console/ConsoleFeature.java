@@ -100,7 +100,9 @@ public final class ConsoleFeature implements Feature {
         new HistoryRoutes(node.audit(), services, core.clientCatalog(), node.policy(), cluster).addTo(routes);
         new SummaryRoutes(core, node.members().membership(), sources, node.policy(), cluster).addTo(routes);
         new AccessRoutes(node.policy(), sources.access(), sources.denials(), core, cluster).addTo(routes);
-        new ListenerRoutes(core, sources.polls(), cluster, node.policy()).addTo(routes);
+        ListenerRoutes listeners = new ListenerRoutes(core, sources.polls(), cluster, node.policy());
+        listeners.addTo(routes);
+        new ListenerBatchRoutes(core, listeners, cluster, node.policy()).addTo(routes);
         streams.addTo(routes, this::version);
     }
 

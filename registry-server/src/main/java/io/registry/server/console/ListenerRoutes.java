@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ final class ListenerRoutes {
      * @param state the name of a {@link ListenerState}; only on request
      * @param reason what the client has said about that state; left out if nothing
      */
-    private record Row(
+    record Row(
             String ip,
             String application,
             String protocol,
@@ -119,7 +120,7 @@ final class ListenerRoutes {
     }
 
     /** With a kind and an expression, the rule of {@code grayName} is only planned. */
-    private record Query(
+    record Query(
             String namespace,
             String group,
             String dataId,
@@ -133,7 +134,7 @@ final class ListenerRoutes {
             boolean states) {}
 
     /** The listeners to which one text is due, whatever release is asked for. {@code grayName} is empty for the plain text. */
-    private record Share(String grayName, int total, int behind) {
+    record Share(String grayName, int total, int behind) {
         Share plus(Share other) {
             return new Share(grayName, total + other.total, behind + other.behind);
         }
@@ -158,7 +159,7 @@ final class ListenerRoutes {
         }
     }
 
-    private record Part(
+    record Part(
             int total,
             int behind,
             List<Row> first,
@@ -180,7 +181,7 @@ final class ListenerRoutes {
             @Nullable List<ListenerOutcomes> outcomes,
             @Nullable List<String> olderMembers) {}
 
-    private static final Comparator<Row> WORST_FIRST = Comparator.comparing(Row::knownState)
+    static final Comparator<Row> WORST_FIRST = Comparator.comparing(Row::knownState)
             .thenComparing(Row::shownName)
             .thenComparing(Row::ip)
             .thenComparing(Row::member);
@@ -211,12 +212,20 @@ final class ListenerRoutes {
 
     private final Core core;
     private final AccessPolicy policy;
+    private final ConfigListeners.Polls polls;
+    private final ClusterCalls cluster;
     private final Function<Query, ClusterCalls.Results<Part>> parts;
 
     ListenerRoutes(Core core, ConfigListeners.Polls polls, ClusterCalls cluster, AccessPolicy policy) {
         this.core = core;
         this.policy = policy;
-        parts = cluster.define("listeners", Query.class, Part.class, query -> local(query, polls, cluster.self()));
+        this.polls = polls;
+        this.cluster = cluster;
+        parts = cluster.define(
+                "listeners",
+                Query.class,
+                Part.class,
+                query -> begin(query, new Applications(core, query.readable())).get());
     }
 
     void addTo(Routes routes) {
@@ -227,27 +236,36 @@ final class ListenerRoutes {
         routes.under("/v3/admin/cs/config", access).get("/listeners", listenersOperation(routes), Watch.ACROSS_MEMBERS);
     }
 
-    private Part local(Query query, ConfigListeners.Polls polls, String member) {
-        int depth = query.listing().depth();
+    ClusterCalls.Results<Part> ask(Query query) {
+        return parts.apply(query);
+    }
+
+    /** Asks the loop for this member's listeners. The result waits for them. */
+    Supplier<Part> begin(Query query, Applications names) {
         ConfigKey key = new ConfigKey(query.namespace(), query.group(), query.dataId());
-        ConfigTexts texts = texts(key, query);
-        Applications names = new Applications(core, query.readable());
+        var listing = core.configListeners().list(key, SCANNED_MAX, polls);
+        return () -> local(
+                query, texts(key, query), HttpCall.await(listing, "listeners").listeners(), names);
+    }
+
+    private Part local(Query query, ConfigTexts texts, List<ConfigListenerView> listeners, Applications names) {
+        int depth = query.listing().depth();
+        String member = cluster.self();
         boolean withStates = query.states();
         AddressSearch search = new AddressSearch(query.listing().search());
-        List<Map.Entry<Row, ConfigListenerView>> found =
-                HttpCall.await(core.configListeners().list(key, SCANNED_MAX, polls), "listeners").listeners().stream()
-                        .filter(each -> search.match(
-                                each.address(),
-                                0,
-                                each.address(),
-                                each.application(),
-                                Objects.requireNonNullElse(names.inferred(each), ""),
-                                each.claims().address()))
-                        .map(each -> {
-                            Row row = row(each, texts, query.md5(), member, names.inferred(each));
-                            return Map.entry(withStates ? row.with(each.outcome()) : row, each);
-                        })
-                        .toList();
+        List<Map.Entry<Row, ConfigListenerView>> found = listeners.stream()
+                .filter(each -> search.match(
+                        each.address(),
+                        0,
+                        each.address(),
+                        each.application(),
+                        Objects.requireNonNullElse(names.inferred(each), ""),
+                        each.claims().address()))
+                .map(each -> {
+                    Row row = row(each, texts, query.md5(), member, names.inferred(each));
+                    return Map.entry(withStates ? row.with(each.outcome()) : row, each);
+                })
+                .toList();
         List<Map.Entry<Row, ConfigListenerView>> rows = found.stream()
                 .filter(each -> query.grayName() == null
                         || query.grayName().equals(each.getKey().grayName()))

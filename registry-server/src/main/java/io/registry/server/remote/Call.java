@@ -1,5 +1,6 @@
 package io.registry.server.remote;
 
+import io.registry.proto.json.Utf8Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -18,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param path below the context path, without a slash at its start
  * @param params sent as a form with POST and PUT, unless there is a body; otherwise in the query
- * @param body a file, a value that is sent as JSON, or null
+ * @param body a file, a {@link Utf8Json}, a value that is sent as JSON, or null
  * @param repeatable whether the call changes nothing, so that it may be sent twice
  * @param timeout for the headers of the response; null for that of the endpoint
  */
@@ -83,11 +84,11 @@ public record Call(
                     .method(method, HttpRequest.BodyPublishers.ofFile(file));
         }
         if (body != null) {
+            byte[] json = body instanceof Utf8Json written
+                    ? written.toBytes()
+                    : JsonMapper.shared().writeValueAsBytes(body);
             return request.header("Content-Type", "application/json")
-                    .method(
-                            method,
-                            HttpRequest.BodyPublishers.ofString(
-                                    JsonMapper.shared().writeValueAsString(body)));
+                    .method(method, HttpRequest.BodyPublishers.ofByteArray(json));
         }
         return form
                 ? request.header("Content-Type", "application/x-www-form-urlencoded;charset=UTF-8")

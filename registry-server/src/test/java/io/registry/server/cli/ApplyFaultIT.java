@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.remote.Call;
-import io.registry.server.testkit.Await;
 import io.registry.server.testkit.TestCluster;
 import io.registry.server.testkit.TestServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +31,7 @@ class ApplyFaultIT {
     void aKilledLeaderAndARivalRunLoseNoWrite() throws Exception {
         try (TestCluster cluster = TestCluster.fork(3)) {
             Shell shell = Shell.at(cluster.addresses());
+            shell.ok("config put G/other --text=x");
             shell.ok("config apply -m first", folder("first"));
             String row = shell.ok("members")
                     .lines()
@@ -47,16 +46,20 @@ class ApplyFaultIT {
                     .filter(node -> !node.equals(leader))
                     .toList();
 
-            ByteArrayOutputStream printed = new ByteArrayOutputStream();
-            var struck = shell.begin(
-                    printed,
-                    "config apply -m second --server",
-                    leader.address() + "," + cluster.addresses(),
-                    folder("second"));
-            Await.until("the first write", Duration.ofMinutes(1), () -> printed.size() > 0);
-            leader.kill();
-            assertThat(struck.isDone()).isFalse();
-            assertThat(struck.get().is(0).out()).contains(FILES + " updated");
+            Side toLeader = Side.of(leader);
+            try (Stub dying = new Stub(exchange -> Stub.forward(exchange, toLeader, answer -> {
+                if (exchange.getRequestURI().getPath().endsWith("/changes")) {
+                    leader.kill();
+                    throw new IllegalStateException("the answer dies with the leader");
+                }
+                return answer;
+            }))) {
+                assertThat(shell.ok(
+                                "config apply -m second --server",
+                                dying.address() + "," + cluster.addresses(),
+                                folder("second")))
+                        .contains(FILES + " updated");
+            }
 
             Path red = folder("red");
             Path blue = folder("blue");

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What {@code --wait} says about listeners, and in how many writes the commands go back. */
 @Tag("slow")
@@ -121,7 +123,8 @@ class ChangeOutcomesTest {
 
         Shell.Ended failed = put("size: secret", " --wait").is(1);
 
-        String wayBack = "config rollback " + entry + " " + versions(entry).get(0);
+        String wayBack =
+                "config rollback " + entry + " " + versions(entry).get(0) + " -n public --server " + SERVER.address();
         assertThat(failed.out()).isEqualTo("updated " + entry + "\n");
         assertThat(failed.err().lines())
                 .containsExactly(
@@ -211,7 +214,8 @@ class ChangeOutcomesTest {
         assertThat(shell.run(widen).is(1).err())
                 .contains("1 rejected", "to go back: registry config gray stop " + entry + " canary");
         assertThat(shell.run(start, "size: 2").is(0).err()).contains("1 applied");
-        assertThat(put("size: bad", " --wait").is(0).err()).contains("nobody listens");
+        assertThat(put("size: 1", " --wait").is(0).err()).contains("all listeners get a gray release");
+        assertThat(put("size: 2", " --wait").is(0).err()).contains("all listeners get a gray release");
     }
 
     @Test
@@ -220,11 +224,45 @@ class ChangeOutcomesTest {
         follow("orders", "127.0.4.1", ChangeOutcomesTest::parse);
         Files.writeString(file, "size: bad");
 
-        assertThat(shell.run("config apply --wait", folder).is(1).err())
-                .contains(entry + ": 1 rejected", "to go back: registry config delete " + entry + " --heal");
-        assertThat(shell.run("config apply --wait", folder).is(1).out()).contains("1 unchanged");
+        JsonNode result = JsonMapper.shared()
+                .readTree(shell.run("config apply --wait --json", folder).is(1).out());
+        assertThat(result.at("/wait/taken").asBoolean()).isFalse();
+        assertThat(result.at("/wait/entries/0/states")).hasToString("{\"rejected\":1}");
+        assertThat(result.at("/wait/entries/0/listeners/0/application").asString())
+                .isEqualTo("orders");
+        assertThat(result.at("/wait/goBack")).containsExactly(result.path("undo"));
+
+        Shell.Ended again = shell.run("config apply --wait", folder).is(1);
+        assertThat(again.out()).contains("1 unchanged");
+        assertThat(again.err())
+                .contains(
+                        entry + ": 1 rejected",
+                        "to go back: " + result.path("undo").asString());
         Files.writeString(file, "size: 1");
         assertThat(shell.run("config apply --wait", folder).is(0).err()).contains(entry + ": 1 applied");
+
+        shell.ok("config gray start " + entry + " forgotten --percent 100 --text", "size: 2");
+        Files.writeString(file, "size: 3");
+        for (int run = 0; run < 2; run++) {
+            assertThat(shell.run("config apply --wait", folder).is(1).err())
+                    .contains(entry + ": listeners that get an older gray release instead: 1");
+        }
+    }
+
+    @Test
+    void aFolderFailsAgainWhileItsDeletionIsRejected() throws IOException {
+        put("size: 1", "").is(0);
+        follow("orders", "127.0.4.1", now -> parse(Optional.of(now.orElseThrow())));
+        Path files = Files.createDirectory(folder.resolve("files"));
+        Files.writeString(files.resolve("other"), "x");
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(shell.run("config apply --prune --yes --wait -g", group, files)
+                            .is(1)
+                            .err())
+                    .contains(entry + ": 1 rejected", "to go back: registry config undo");
+        }
+        shell.ok("config apply --prune --yes --wait -g", group + "-other", files);
     }
 
     @Test

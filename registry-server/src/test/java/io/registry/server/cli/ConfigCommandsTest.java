@@ -13,15 +13,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -30,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The {@code config} and {@code token} commands, against a server that requires a login and encrypts. */
 @Tag("slow")
@@ -44,6 +49,11 @@ class ConfigCommandsTest {
 
     @TempDir
     private Path folder;
+
+    @BeforeEach
+    void createNamespace() {
+        createNamespace(shell.namespace(), "of " + shell.namespace());
+    }
 
     private Path file(String name, String text) throws IOException {
         Path file = folder.resolve(name);
@@ -110,19 +120,20 @@ class ConfigCommandsTest {
     }
 
     @Test
-    void whatDubboGeneratesCanBeLeftAloneAndItsRulesAreCheckedAsYaml() throws IOException {
+    void whatDubboGeneratesBelongsToNoFolderAndItsRulesAreCheckedAsYaml() throws IOException {
         String definition = "dubbo/demo.Greeter:::provider:demo";
         shell.ok("config put --text={}", definition);
         shell.ok("config put --text=demo mapping/demo.Greeter");
         shell.ok("config put dubbo/demo.tag-router --text", "force: true");
 
-        assertThat(shell.ok("config pull --skip-generated", folder)).startsWith("1 written");
-        shell.run("config diff --prune", folder).is(1);
+        assertThat(shell.ok("config pull", folder)).startsWith("1 written");
+        assertThat(shell.ok("config diff --prune", folder)).isEmpty();
         file("mapping/demo.Greeter", "outdated");
-        assertThat(shell.ok("config diff --prune --skip-generated", folder)).isEmpty();
+        assertThat(shell.run("config apply", folder).is(2).err()).contains("mapping/demo.Greeter: would overwrite");
         assertThat(shell.ok("config apply --prune --yes --skip-generated", folder))
                 .isEqualTo("0 created, 0 updated, 0 deleted, 1 unchanged\n");
-        assertThat(shell.ok("config get", definition)).isEqualTo("{}");
+        assertThat(shell.ok("config get", definition) + shell.ok("config get mapping/demo.Greeter"))
+                .isEqualTo("{}demo");
 
         assertThat(shell.run("config put dubbo/demo.tag-router --text", "force: true: false")
                         .is(0)
@@ -265,7 +276,8 @@ class ConfigCommandsTest {
                         .is(0)
                         .err())
                 .isEqualTo(missed);
-        assertThat(shell.run("config apply", folder).is(0).err()).isEqualTo(comparing() + missed);
+        assertThat(shell.run("config apply", folder).is(0).err()).contains("G/a: the gray release all is in force");
+        assertThat(shell.run("config diff", folder).is(1).out()).contains("G/a: the gray release all is in force");
         List<String> versions = history("G/a").stream()
                 .map(line -> line.replaceFirst(" .*", ""))
                 .toList();
@@ -333,13 +345,13 @@ class ConfigCommandsTest {
             }
         }
         shell.ok("config apply", folder);
+        shell.ok("config diff --prune", folder);
         publish(".env", "hidden, but an entry");
         shell.ok("config pull", pulled);
 
-        assertThat(shell.ok("config diff --prune", folder) + shell.ok("config diff --prune", pulled))
-                .isEmpty();
+        assertThat(shell.ok("config diff --prune", pulled)).isEmpty();
         assertThat(pulled.resolve("SHOP/orders.yaml")).hasSameBinaryContentAs(folder.resolve("SHOP/orders.yaml"));
-        assertThat(shell.ok("config apply", pulled)).isEqualTo("0 created, 0 updated, 0 deleted, 11 unchanged\n");
+        assertThat(shell.ok("config apply", pulled)).isEqualTo("0 created, 0 updated, 0 deleted, 10 unchanged\n");
         assertThat(shell.ok("config list no-*")).contains("no-ending  xml");
     }
 
@@ -361,14 +373,18 @@ class ConfigCommandsTest {
                         .run("config apply -n", shell.namespace(), folder)
                         .is(0)
                         .err())
-                .isEqualTo(comparing());
+                .contains(comparing());
     }
 
     @Test
-    void theNameOfANamespaceIsRefusedUnlessItIsAnIdToo() throws IOException {
+    void anUnknownNamespaceIsRefusedAndSoIsTheNameOfOneUnlessItIsAnIdToo() throws IOException {
+        Shell shell = Shell.at(SERVER.address()).with(ServerOptions.PASSWORD, Administrator.PASSWORD);
+        file("G/a", "x");
+        for (String command : List.of("config apply", "config diff --exit-zero", "config pull")) {
+            assertThat(shell.run(command, folder).is(2).err()).contains("nobody has created " + shell.namespace());
+        }
         String id = "id-of-" + shell.namespace();
         createNamespace(id, shell.namespace());
-        file("G/a", "x");
 
         assertThat(List.of(
                         shell.run("config apply", folder),
@@ -380,8 +396,9 @@ class ConfigCommandsTest {
                 .allSatisfy(ended -> assertThat(ended.is(2).err()).contains("(expected: its id, " + id + ")"));
         assertThat(shell.ok("config list --json")).isEqualTo("[]\n");
 
-        publish("used", "x");
+        side.publish(shell.namespace(), "used", "x");
         shell.ok("config put G/a --text=x");
+        shell.ok("config diff", folder);
         List.of("G/a", "G/used").forEach(name -> shell.ok("config delete", name));
         createNamespace(shell.namespace(), "another name");
         assertThat(shell.ok("config apply", folder)).contains("1 created");
@@ -415,14 +432,205 @@ class ConfigCommandsTest {
                         "-2",
                         "\\ No newline at end of file",
                         "+3\\u001b",
-                        "--- a/G/gone",
-                        "+++ /dev/null",
-                        "@@ -1,1 +0,0 @@",
-                        "-x",
                         "--- /dev/null",
                         "+++ b/G/new",
                         "@@ -0,0 +1,1 @@",
-                        "+y");
+                        "+y",
+                        "G/gone: has no file, and would be deleted");
+    }
+
+    @Test
+    void aDiffMasksSecretsButShowsThatTheyChange() throws IOException {
+        publish("a.yaml", "password: hunter1\nlogins:\n  mail: hunter2\nmax-tokens: 5\n");
+        publish("kept-out.yaml", "unsuspected: hunter3");
+        file("G/a.yaml", "password: hunter4\nsecrets:\n  mail: hunter2\nmax-tokens: 6\n");
+        file("G/bad.yaml", "password: *hunter5");
+
+        for (String json : List.of("", " --json")) {
+            Shell.Ended ended = shell.run("config diff --prune" + json, folder).is(2);
+            assertThat(ended.out() + ended.err())
+                    .contains("-password: ********", "+password: ********", "+max-tokens: 6", "G/bad.yaml: line 1")
+                    .doesNotContain("hunter");
+        }
+        assertThat(shell.run("config diff --prune --show-secrets", folder).out())
+                .contains("-password: hunter1", "+password: hunter4")
+                .doesNotContain("hunter3");
+    }
+
+    @Test
+    void aFolderSaysWhatItOwns(@TempDir Path pulled) throws IOException {
+        List.of("G/a", "G/db-secrets", "NEW/a", "OTHER/a").forEach(name -> shell.ok("config put --text=x", name));
+        file("G/a", "x");
+        file(".owned", "# Kept out of git\n!G/*-secrets\n");
+        assertThat(shell.run("config diff --prune", folder).is(1).out())
+                .contains("NEW: the group has no files")
+                .doesNotContain("secrets");
+        assertThat(shell.ok("config apply --prune --yes", folder)).startsWith("0 created, 0 updated, 0 deleted");
+
+        Files.copy(file(".owned", "G/*\nNEW/*\n!G/*-secrets\n"), pulled.resolve(".owned"));
+        assertThat(shell.ok("config pull", pulled)).startsWith("2 written");
+        assertThat(shell.ok("config apply --prune --yes", folder)).startsWith("deleted NEW/a\n0 created");
+        shell.ok("config diff --prune", folder);
+
+        Path foreign = file("G/db-secrets", "y");
+        assertThat(shell.run("config apply", folder).is(2).err()).contains("G/db-secrets: not this folder's");
+        Files.delete(foreign);
+        Files.delete(folder.resolve("G/a"));
+        assertThat(shell.ok("config apply --prune --yes", folder)).startsWith("deleted G/a\n0 created");
+        file(".owned", "G/*\n!db-secrets\n");
+        assertThat(shell.run("config apply --prune --yes", folder).is(2).err()).contains(".owned: line 2: no pattern");
+        assertThat(shell.ok("config get G/db-secrets") + shell.ok("config get OTHER/a"))
+                .isEqualTo("xx");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "no file has a mode there")
+    void pulledFilesArePrivate() throws IOException {
+        List.of("new", "replaced").forEach(name -> publish(name, "x"));
+        Files.setPosixFilePermissions(file("G/replaced", "old"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        shell.ok("config pull", folder);
+
+        for (String name : List.of("G/new", "G/replaced", ".metadata.yml")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(name))))
+                    .isEqualTo("rw-------");
+        }
+    }
+
+    private static JsonNode json(String text) {
+        return JsonMapper.shared().readTree(text);
+    }
+
+    @Test
+    void aFolderIsAppliedAsOneChange() throws IOException {
+        List.of("a", "gone").forEach(name -> publish(name, "old"));
+        file("G/a", "new");
+        file("G/b", "new");
+
+        JsonNode review =
+                json(shell.run("config diff --prune --json", folder).is(1).out());
+        Shell.Ended ended =
+                shell.run("config apply --prune --yes --json", folder).is(0);
+
+        JsonNode applied = json(ended.out());
+        assertThat(review.path("equal").asBoolean()).isFalse();
+        assertThat(List.of(review, applied))
+                .allSatisfy(each ->
+                        assertThat(each.findValuesAsString("result")).containsExactly("updated", "created", "deleted"));
+        String id = applied.at("/changeSets/0").asString();
+        for (String name : List.of("a", "b", "gone")) {
+            Call history = Call.get("v3/admin/cs/history/list")
+                    .with(side.entry("GET", shell.namespace(), name).params());
+            assertThat(side.call(history).at("/pageItems/0/changeSetId").asString())
+                    .isEqualTo(id);
+        }
+        String undo = "registry config undo " + id + " -n " + shell.namespace() + " --server " + SERVER.address();
+        assertThat(applied.path("undo").asString()).isEqualTo(undo);
+        assertThat(ended.err()).contains(undo).doesNotContain("parts");
+    }
+
+    /** The limits are those of a cluster that is not finalized, and of a plan with too many bytes. */
+    @ParameterizedTest
+    @CsvSource({"1, 5000, 5", "2500, 2800, 2"})
+    void aPlanBeyondTheLimitGoesInFewPartsAndDeletesLast(int entries, int bytes, int parts) throws IOException {
+        publish("0-gone", "x");
+        for (String name : List.of("a", "b", "c", "d")) {
+            publish(name, "old");
+            file("G/" + name, "x".repeat(name.compareTo("c") < 0 ? 1_500 : 800));
+        }
+        try (Stub small = new Stub(exchange -> Stub.forward(
+                exchange,
+                side,
+                body -> body.replaceFirst(
+                        "\"entries\":\\d+,\"bytes\":\\d+", "\"entries\":" + entries + ",\"bytes\":" + bytes)))) {
+            Shell.Ended ended = shell.run("config apply --prune --yes --server", small.address(), folder)
+                    .is(0);
+
+            assertThat(ended.err()).contains("the 5 changes are made in " + parts + " parts");
+            assertThat(ended.out()).endsWith("deleted G/0-gone\n0 created, 4 updated, 1 deleted, 0 unchanged\n");
+        }
+        shell.ok("config diff --prune", folder);
+    }
+
+    @Test
+    void theNumberOfCallsDoesNotFollowTheFiles(@TempDir Path pulled) throws IOException {
+        AtomicInteger calls = new AtomicInteger();
+        try (Stub counting = new Stub(exchange -> {
+            calls.incrementAndGet();
+            Stub.forward(exchange, side, body -> body);
+        })) {
+            Shell there = shell.with(ServerOptions.SERVER, counting.address());
+            for (String text : List.of("first", "second")) {
+                for (int i = 0; i < 2_000; i++) {
+                    file("G/e" + i, text);
+                }
+                for (String command : List.of("diff --exit-zero", "apply --wait", "apply --wait", "pull")) {
+                    calls.set(0);
+                    there.ok("config " + command, command.equals("pull") ? pulled : folder);
+                    assertThat(calls).as(command).hasValueLessThan(20);
+                }
+            }
+        }
+        assertThat(pulled.resolve("G/e1999")).hasContent("second");
+    }
+
+    @Test
+    void longTextsAreReadInSeveralCalls() {
+        List.of("a", "b", "c").forEach(name -> publish(name, name.repeat(1_500_000)));
+
+        assertThat(shell.ok("config pull", folder)).startsWith("3 written");
+        assertThat(folder.resolve("G/c")).hasSize(1_500_000);
+    }
+
+    @Test
+    void aTeamNeedsRightsOnlyOnItsGroup() throws IOException {
+        String name = shell.namespace();
+        side.call(Call.of("POST", "v3/auth/user").with(Map.of("username", name, "password", Administrator.PASSWORD)));
+        side.call(Call.of("POST", "v3/auth/role").with(Map.of("username", name, "role", name)));
+        Map.of(":G:config/*", "rw", ":BLIND:config/*", "w")
+                .forEach((resource, action) -> side.call(Call.of("POST", "v3/auth/permission")
+                        .with(Map.of("role", name, "resource", name + resource, "action", action))));
+        Shell team = shell.with(ServerOptions.TOKEN, shell.ok("token create team --owner", name));
+        List.of("G/a", "OTHER/a").forEach(entry -> shell.ok("config put --text=x", entry));
+        shell.ok("config gray start OTHER/a canary --percent=5 --text=y");
+
+        assertThat(team.ok("config pull", folder)).startsWith("1 written");
+        team.ok("config diff --prune", folder);
+        publish("gone", "x");
+        file(".owned", "*/*");
+        assertThat(team.ok("config apply --prune --yes --wait", folder)).startsWith("deleted G/gone\n0 created");
+
+        file("OTHER/a", "x");
+        file("BLIND/a", "x");
+        for (String command : List.of("config diff --exit-zero", "config apply")) {
+            assertThat(team.run(command, folder).is(2).err())
+                    .contains("OTHER/a: you may not read", "BLIND/a: you may not read");
+        }
+        assertThat(shell.ok("config get OTHER/a")).isEqualTo("x");
+        shell.run("config get BLIND/a").is(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSetWithoutAnAnswerIsMadeOnce(boolean arrives) throws IOException {
+        file("G/a", "x");
+        file("G/b", "x");
+        AtomicInteger writes = new AtomicInteger();
+        try (Stub dying = new Stub(exchange -> {
+            if (!exchange.getRequestURI().getPath().endsWith("/changes") || writes.getAndIncrement() > 0) {
+                Stub.forward(exchange, side, body -> body);
+            } else if (arrives) {
+                Stub.forward(exchange, side, body -> {
+                    throw new IllegalStateException("the answer is lost");
+                });
+            }
+            exchange.close();
+        })) {
+            Shell.Ended ended =
+                    shell.run("config apply --server", dying.address(), folder).is(0);
+            assertThat(ended.out() + ended.err()).contains("2 created", "config undo");
+        }
+        assertThat(history("G/b")).hasSize(1);
     }
 
     @Test
@@ -541,6 +749,7 @@ class ConfigCommandsTest {
                         "G/wide: has zero",
                         "G/link: a link",
                         "8 errors; nothing was changed");
+        assertThat(shell.run("config diff --exit-zero", folder).is(2).err()).contains("G/large: refused", "8 errors");
         shell.run("config get G/good").is(1);
         assertThat(shell.run("config apply", outside).is(2).err()).contains("key: in no group");
     }
@@ -593,7 +802,7 @@ class ConfigCommandsTest {
         Path foreign = file("H/b", "x");
 
         assertThat(writer.run("config apply", folder).is(2).err())
-                .contains("H/b: refused with status 403", "1 error; nothing");
+                .contains("H/b: refused: authorization failed", "1 error; nothing");
         Files.delete(foreign);
         reader.run("config apply", folder).is(2);
         reader.run("config diff", folder).is(1);
@@ -783,12 +992,12 @@ class ConfigCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"POST, changed", "DELETE, deleted"})
-    void aChangeAfterTheComparisonStopsTheRunBeforeItPrunes(String method, String what) throws IOException {
+    @ValueSource(strings = {"POST", "DELETE"})
+    void aChangeAfterTheComparisonStopsAllOfTheRun(String method) throws IOException {
         List.of("a", "old").forEach(name -> publish(name, "first"));
         file("G/a", "mine");
         try (Stub racing = new Stub(exchange -> {
-            if (exchange.getRequestURI().getPath().endsWith("/check")) {
+            if (exchange.getRequestURI().getPath().endsWith("/changes")) {
                 side.call(side.entry(method, shell.namespace(), "a").with("content", "theirs"));
             }
             Stub.forward(exchange, side, body -> body);
@@ -796,7 +1005,7 @@ class ConfigCommandsTest {
             assertThat(shell.run("config apply --prune --yes --server", racing.address(), folder)
                             .is(2)
                             .err())
-                    .contains("G/a: somebody else has " + what, "after 0 of 2 changes");
+                    .contains("G/a: somebody else has changed it", "nothing was changed");
         }
         assertThat(shell.ok("config apply --prune --yes", folder)).contains("1 deleted, 0 unchanged");
     }

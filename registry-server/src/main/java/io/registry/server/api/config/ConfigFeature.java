@@ -60,6 +60,7 @@ public final class ConfigFeature implements Feature {
         SetRollbacks sets = new SetRollbacks(new ChangeSetCalls(calls, node.policy()), rollbacks, healing);
         new ChangeSetRoutes(sets).addTo(routes);
         new UndoRoutes(sets).addTo(routes);
+        new ReadRoutes(node.configuration(), node.policy(), longTexts).addTo(routes);
         new SyntaxRoutes(node.nanos(), node.configuration().textBytesMax()).addTo(routes);
         new VersionRoutes(node.configuration(), longTexts, node.policy()).addTo(routes);
         new HistoryImportRoutes(calls).addTo(routes);

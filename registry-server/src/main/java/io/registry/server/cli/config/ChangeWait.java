@@ -11,14 +11,29 @@ import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The options {@code --wait} and {@code --timeout}: waits until the listeners have shown what they make of a change. */
 final class ChangeWait {
 
     private static final Duration GAP = Duration.ofMillis(150);
     private static final Duration INTERVAL = Duration.ofMillis(400);
+
+    /** Each costs a call. */
+    private static final int WAYS_BACK_MAX = 20;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
 
     @Option(names = "--wait", description = "Waits for the listeners. Exits with 1 unless all take the text.")
     private boolean waits;
@@ -27,6 +42,7 @@ final class ChangeWait {
     private String timeout = "";
 
     private final List<ListenerWatch> texts = new ArrayList<>();
+    private String wayBack = "";
     private Duration max = Duration.ZERO;
 
     boolean isOn() {
@@ -52,14 +68,22 @@ final class ChangeWait {
         texts.addAll(changed);
         for (int read = 0; read < ListenerWatch.READS; read++) {
             Workers.pause(read == 0 ? Duration.ZERO : GAP);
-            for (ListenerWatch text : texts) {
-                text.readBefore();
-            }
+            ListenerWatch.readBefore(texts);
         }
+    }
+
+    /** Names the command that takes all of the change back. Without one, each text has its own. */
+    void goBackWith(String command) {
+        wayBack = command;
     }
 
     /** Returns the exit code. Takes nothing back. {@code named} puts the entry's name before each line. */
     int await(Terminal terminal, boolean named) throws IOException, InterruptedException {
+        return await(terminal, named, JsonNodeFactory.instance.objectNode());
+    }
+
+    /** Also adds the outcome to a result, as its field {@code wait}. */
+    int await(Terminal terminal, boolean named, ObjectNode result) throws IOException, InterruptedException {
         if (!waits) {
             return 0;
         }
@@ -67,7 +91,7 @@ final class ChangeWait {
             boolean settled = observe(
                     terminal,
                     texts.stream().filter(ListenerWatch::mayHaveListeners).toList());
-            return report(terminal, named, settled);
+            return report(terminal, named, settled, result.putObject("wait"));
         } catch (RemoteException e) {
             throw new CommandFailure("the change was made, but the wait has failed: " + CommandFailure.ofCall(e));
         }
@@ -76,17 +100,13 @@ final class ChangeWait {
     /** Returns false if the time runs out. */
     private boolean observe(Terminal terminal, List<ListenerWatch> heard) throws IOException, InterruptedException {
         long start = terminal.nanos();
-        for (ListenerWatch text : heard) {
-            text.written();
-        }
+        ListenerWatch.written(heard);
         // When all listeners first had their texts.
         Duration delivered = null;
         int clearRounds = 0;
         try (Progress progress = new Progress(terminal, "waiting")) {
             while (!heard.isEmpty()) {
-                for (ListenerWatch text : heard) {
-                    text.readAfter();
-                }
+                ListenerWatch.readAfter(heard);
                 Duration now = Duration.ofNanos(terminal.nanos() - start);
                 String obstacle = heard.stream()
                         .map(ListenerWatch::obstacle)
@@ -114,19 +134,42 @@ final class ChangeWait {
         return true;
     }
 
-    private int report(Terminal terminal, boolean named, boolean settled) throws RemoteException, InterruptedException {
+    private int report(Terminal terminal, boolean named, boolean settled, ObjectNode json)
+            throws RemoteException, InterruptedException {
         texts.forEach(text -> text.report(terminal, named));
         texts.stream().flatMap(ListenerWatch::limits).distinct().forEach(terminal::note);
         if (!settled && texts.stream().allMatch(text -> text.obstacle().isEmpty())) {
             terminal.note("timed out: a listener that has only received a text is watched for "
                     + Rereads.EVIDENT_AFTER.toSeconds() + " s (expected: a longer --timeout)");
         }
+        boolean taken = settled && texts.stream().noneMatch(text -> text.hasFailed() || text.unreached() > 0);
+        ArrayNode entries = json.put("taken", taken).put("timedOut", !settled).putArray("entries");
+        texts.forEach(text -> text.describe(entries.addObject()));
+        ArrayNode commands = json.putArray("goBack");
+        for (String command : waysBack(terminal)) {
+            terminal.note("to go back: " + command);
+            commands.add(command);
+        }
+        return taken ? 0 : 1;
+    }
+
+    private Set<String> waysBack(Terminal terminal) throws RemoteException, InterruptedException {
+        ConfigCommand command = (ConfigCommand) Objects.requireNonNull(spec).userObject();
+        Set<String> commands = new LinkedHashSet<>();
+        int asked = 0;
         for (ListenerWatch text : texts) {
-            String command = text.hasFailed() || !text.obstacle().isEmpty() ? text.wayBack() : "";
-            if (!command.isEmpty()) {
-                terminal.note("to go back: " + command);
+            if (!text.hasFailed() && text.obstacle().isEmpty()) {
+                continue;
+            }
+            if (!wayBack.isEmpty() && text.isChanged()) {
+                commands.add(wayBack);
+            } else if (asked++ < WAYS_BACK_MAX) {
+                List<String> words = text.wayBack();
+                if (!words.isEmpty()) {
+                    commands.add(command.server.command(terminal, command.namespace, words.toArray(String[]::new)));
+                }
             }
         }
-        return settled && texts.stream().noneMatch(ListenerWatch::hasFailed) ? 0 : 1;
+        return commands;
     }
 }

@@ -6,7 +6,6 @@ import io.registry.server.cli.shell.Subcommand;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.config.ConfigNames;
-import io.registry.server.core.model.Dubbo;
 import io.registry.server.remote.ConfigClient;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +46,12 @@ abstract class ConfigCommand implements Subcommand {
     static final class Generated {
         @Option(
                 names = "--skip-generated",
-                description = "Leaves alone the definitions, mappings and revisions that Dubbo writes.")
+                description = "Also leaves alone the files that are named like the entries which Dubbo writes.")
         private boolean skipped;
 
-        /** Returns whether to leave the entry or file {@code GROUP/dataId} alone. */
+        /** Returns whether to leave the file {@code GROUP/dataId} alone. */
         boolean skips(String name) {
-            String[] parts = name.split("/", 2);
-            return skipped && parts.length == 2 && Dubbo.isGenerated(parts[0], parts[1]);
+            return skipped && Folder.isGenerated(name);
         }
     }
 

@@ -1,13 +1,16 @@
 package io.registry.server.cli.config;
 
 import io.registry.proto.codec.ConfigAnswers;
+import io.registry.proto.json.Utf8Json;
 import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.Workers;
 import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.http.EntryName;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
@@ -16,10 +19,14 @@ import io.registry.server.remote.RemoteException;
 import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -33,12 +40,12 @@ import tools.jackson.databind.JsonNode;
 record EntryStore(ConfigClient client, Terminal terminal, String message) {
 
     /** The server itself waits for an election, so a few attempts are enough. */
-    private static final int ATTEMPTS = 4;
+    static final int ATTEMPTS = 4;
 
-    private static final Duration PAUSE = Duration.ofMillis(300);
+    static final Duration PAUSE = Duration.ofMillis(300);
 
     /** The server may wait 10 s between the two writes of a rollback. */
-    private static final Duration ROLLBACK_MAX = Duration.ofSeconds(25);
+    static final Duration ROLLBACK_MAX = Duration.ofSeconds(25);
 
     private static final String UNFINISHED =
             "the text of the first write works, and the same command finishes the rollback";
@@ -51,9 +58,14 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         return client.server();
     }
 
-    /** Returns the entries of a namespace by name, without their texts. */
-    SortedMap<String, Entry> list(String namespace) throws RemoteException, InterruptedException {
-        Call call = client.listing(namespace).with("search", "accurate").with("consistent", true);
+    /** Returns the entries that the caller may read by name, without their texts, and without those that Dubbo writes. */
+    SortedMap<String, Entry> list(String namespace, @Nullable String group)
+            throws RemoteException, InterruptedException {
+        Call call = client.listing(namespace)
+                .with(group == null ? Map.of() : Map.of("groupName", group))
+                .with("search", "accurate")
+                .with("generated", false)
+                .with("consistent", true);
         SortedMap<String, Entry> entries = new TreeMap<>();
         retrying(() -> server().list(call, Entry::new, Entry::name)).forEach(entry -> entries.put(entry.name(), entry));
         return entries;
@@ -84,14 +96,47 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         }
     }
 
-    /** Fails if the server would refuse a publication with these parameters, or without any a removal. */
-    void check(ConfigKey key, Map<String, String> params, long newEntries)
+    /** Returns those of a namespace's entries that exist, in few calls. {@code denied} gets the unreadable ones. */
+    Map<ConfigKey, Entry> read(List<ConfigKey> keys, Consumer<ConfigKey> denied)
             throws RemoteException, InterruptedException {
-        Call call = explained(client.about("POST", ConfigClient.V3 + "/check", key))
-                .with(params)
-                .with("newEntries", newEntries)
+        Map<ConfigKey, Entry> entries = new LinkedHashMap<>();
+        try (Progress progress = new Progress(terminal, "reading")) {
+            for (int done = 0; done < keys.size(); ) {
+                progress.show(done + " of " + keys.size());
+                String namespace = keys.get(done).namespace();
+                Call call = naming(
+                        "/read", namespace, keys.subList(done, Math.min(keys.size(), done + EntryName.COUNT_MAX)));
+                JsonNode answer = retrying(() -> server().call(call));
+                answer.path("entries")
+                        .valueStream()
+                        .map(Entry::new)
+                        .forEach(entry -> entries.put(entry.key(namespace), entry));
+                answer.path("denied").forEach(name -> denied.accept(new Entry(name).key(namespace)));
+                Json.required(answer, "count");
+                done += Math.max(1, answer.path("count").asInt(0));
+            }
+        }
+        return entries;
+    }
+
+    /** Returns a call that asks about many entries. */
+    static Call naming(String path, String namespace, List<ConfigKey> keys) {
+        Utf8Json names = new Utf8Json().beginArray();
+        keys.forEach(key -> names.beginObject()
+                .field("groupName", key.group())
+                .field("dataId", key.dataId())
+                .endObject());
+        return Call.of("POST", ConfigClient.V3 + path)
+                .with("namespaceId", namespace)
+                .withJson(names.endArray())
                 .asRead();
-        var unused = retrying(() -> server().call(call));
+    }
+
+    /** Returns the version that the latest change of the base text has left, if the history has it. */
+    Optional<Entry> latestChange(ConfigKey key) throws RemoteException, InterruptedException {
+        return retrying(() -> client.versions(client.place(key))).stream()
+                .filter(version -> version.field("grayName").isEmpty())
+                .findFirst();
     }
 
     /** Returns whether it was written, and not found to be so already. The other writes do the same. */
@@ -181,7 +226,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
                     server().call(explained(call));
                 } else {
                     report(
-                            key,
+                            Entry.name(key) + ": ",
                             server().call(explained(call)
                                     .with("heal", heal.externalName())
                                     .withTimeout(ROLLBACK_MAX)));
@@ -231,8 +276,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
                 .anyMatch(last -> last.field("message").startsWith(Heal.message(1, "")));
     }
 
-    private void report(ConfigKey key, JsonNode result) {
-        String prefix = Entry.name(key) + ": ";
+    void report(String prefix, JsonNode result) {
         if (result.path("writes").asInt(0) == 2) {
             terminal.note(prefix
                     + "made in two writes, since a Nacos client whose refresh has failed would ignore a single one");
@@ -242,12 +286,12 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
         }
     }
 
-    private Call explained(Call call) {
+    Call explained(Call call) {
         return message.isEmpty() ? call : call.with("message", message);
     }
 
     /** A cluster without a leader answers with 500, as Nacos does. */
-    private static boolean mayPass(RemoteException failure) {
+    static boolean mayPass(RemoteException failure) {
         return failure.isTransient() || failure.status() == 500;
     }
 

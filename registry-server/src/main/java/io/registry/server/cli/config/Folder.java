@@ -8,11 +8,13 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
+import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Entry;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +55,8 @@ final class Folder {
     /** Null for a folder of groups. */
     final @Nullable String onlyGroup;
 
+    final Ownership ownership;
+
     private final Path root;
     private final String namespace;
     private final Map<String, Map<String, String>> described;
@@ -63,9 +67,10 @@ final class Folder {
         this.onlyGroup = onlyGroup;
         this.root = root;
         this.namespace = namespace;
-        String metadata = metadata(root, ArchiveMetadata.V2);
+        this.ownership = ownership(root, onlyGroup);
+        String metadata = metadata(root, ArchiveMetadata.V2.file);
         this.described = items(metadata, onlyGroup);
-        this.applications = ArchiveMetadata.applications(metadata(root, ArchiveMetadata.V1), count -> {});
+        this.applications = ArchiveMetadata.applications(metadata(root, ArchiveMetadata.V1.file), count -> {});
         this.notWritten = metadata.lines()
                 .filter(line -> line.startsWith(NOT_WRITTEN))
                 .map(line -> line.substring(NOT_WRITTEN.length()).strip())
@@ -86,6 +91,25 @@ final class Folder {
         return folder;
     }
 
+    static Ownership ownership(Path root, @Nullable String onlyGroup) throws IOException {
+        return Ownership.parse(metadata(root, Ownership.FILE), onlyGroup);
+    }
+
+    static boolean isGenerated(String name) {
+        String[] parts = name.split("/", 2);
+        return parts.length == 2 && Dubbo.isGenerated(parts[0], parts[1]);
+    }
+
+    /** Returns whether an entry has no file, although it could have one here. */
+    boolean lacks(ConfigKey key) {
+        String name = Entry.name(key);
+        boolean hasFile = drafts.containsKey(name) || skipped.contains(name) || errors.containsKey(name);
+        return !hasFile
+                && (onlyGroup == null || onlyGroup.equals(key.group()))
+                && !ownership.excludes(name)
+                && !isGenerated(name);
+    }
+
     /**
      * For an entry without a file, returns whether the file could not be written. Either a pull has noted that, or a file
      * whose name differs only in case is in its place, as after a checkout on Windows or macOS.
@@ -101,7 +125,7 @@ final class Folder {
 
     /** Returns the items of a directory's metadata, by name. Those of one group may have been pulled from another. */
     static Map<String, Map<String, String>> described(Path root, @Nullable String onlyGroup) throws IOException {
-        return items(metadata(root, ArchiveMetadata.V2), onlyGroup);
+        return items(metadata(root, ArchiveMetadata.V2.file), onlyGroup);
     }
 
     private static Map<String, Map<String, String>> items(String text, @Nullable String onlyGroup) throws IOException {
@@ -121,15 +145,19 @@ final class Folder {
     }
 
     static boolean isMetadata(String name) {
-        return name.equals(ArchiveMetadata.V2.file) || name.equals(ArchiveMetadata.V1.file);
+        return name.equals(ArchiveMetadata.V2.file)
+                || name.equals(ArchiveMetadata.V1.file)
+                || name.equals(Ownership.FILE);
     }
 
-    private static String metadata(Path root, ArchiveMetadata format) throws IOException {
-        Path file = root.resolve(format.file);
+    private static String metadata(Path root, String name) throws IOException {
+        Path file = root.resolve(name);
         try {
-            return Files.exists(file) ? SavedText.stripBom(Draft.read(inside(root, file), METADATA_BYTES_MAX)) : "";
+            return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                    ? SavedText.stripBom(Draft.read(inside(root, file), METADATA_BYTES_MAX))
+                    : "";
         } catch (CommandFailure e) {
-            throw new CommandFailure(format.file + ": " + e.getMessage());
+            throw new CommandFailure(name + ": " + e.getMessage());
         }
     }
 
@@ -188,6 +216,12 @@ final class Folder {
     private void add(String name, Path file) {
         if (isSkipped(name) && !described.containsKey(name)) {
             skipped.add(name);
+            return;
+        }
+        if (ownership.excludes(name)) {
+            errors.put(
+                    name,
+                    "not this folder's (expected: no such file, or a line in " + Ownership.FILE + " that claims it)");
             return;
         }
         try {

@@ -1,8 +1,11 @@
 package io.registry.server.cli.config;
 
+import io.registry.client.cache.OwnerOnly;
 import io.registry.server.archive.ArchiveMetadata;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Printable;
+import io.registry.server.cli.shell.Terminal;
+import io.registry.server.storage.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Writes the files of a {@link Folder}, and nothing outside it. For one thread. */
+/** Writes the files of a {@link Folder}, and nothing outside it. They may hold passwords, so they are private. For one thread. */
 final class FolderWriter {
 
     /** {@code name} is the path of the file in the folder, with a slash. */
@@ -114,15 +117,16 @@ final class FolderWriter {
     /** An interrupted run leaves no half of a text, which a later apply would publish. */
     private static boolean replace(Path file, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        boolean exists = Files.isRegularFile(file);
-        if (exists && Files.size(file) == bytes.length && Arrays.equals(Files.readAllBytes(file), bytes)) {
+        if (Files.isRegularFile(file)
+                && Files.size(file) == bytes.length
+                && Arrays.equals(Files.readAllBytes(file), bytes)) {
             return false;
         }
         Path temporary = file.resolveSibling(".pull~");
-        Files.deleteIfExists(temporary);
+        PrivateFiles.create(temporary).close();
         try {
-            if (exists) {
-                Files.copy(file, temporary, StandardCopyOption.COPY_ATTRIBUTES);
+            if (Terminal.WINDOWS) {
+                OwnerOnly.restrict(temporary, "rw-------");
             }
             Files.move(Files.write(temporary, bytes), file, StandardCopyOption.ATOMIC_MOVE);
             return true;

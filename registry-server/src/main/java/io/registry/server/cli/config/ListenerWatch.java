@@ -1,9 +1,7 @@
 package io.registry.server.cli.config;
 
-import io.registry.api.model.ServiceKey;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Terminal;
-import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ListenerState;
@@ -14,11 +12,16 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** One text of a {@link ChangeWait}: who listened before it was written, and what they have made of it. For one thread. */
 final class ListenerWatch {
@@ -55,40 +58,68 @@ final class ListenerWatch {
         this.isOurs = isOurs;
     }
 
-    private String release() {
-        return rule == null ? "" : rule.name();
+    /** Reads the listeners of texts of one namespace. All base texts share their calls. */
+    private static void read(List<ListenerWatch> texts, boolean planned, BiConsumer<ListenerWatch, Listeners> taker)
+            throws RemoteException, InterruptedException {
+        Map<ConfigKey, Listeners> ofBase = texts.isEmpty()
+                ? Map.of()
+                : Listeners.of(texts.get(0).store, texts.get(0).key.namespace(), baseKeys(texts), false);
+        for (ListenerWatch text : texts) {
+            GrayRule rule = text.rule;
+            taker.accept(
+                    text,
+                    rule == null
+                            ? Objects.requireNonNull(ofBase.get(text.key))
+                            : EntryStore.retrying(() -> planned
+                                    ? Listeners.planned(text.store, text.key, rule)
+                                    : Listeners.of(text.store, text.key, rule.name())));
+        }
     }
 
-    void readBefore() throws RemoteException, InterruptedException {
-        before.add(EntryStore.retrying(
-                () -> rule == null ? Listeners.of(store, key, "") : Listeners.planned(store, key, rule)));
+    private static List<ConfigKey> baseKeys(List<ListenerWatch> texts) {
+        return texts.stream()
+                .filter(text -> text.rule == null)
+                .map(text -> text.key)
+                .toList();
+    }
+
+    static void readBefore(List<ListenerWatch> texts) throws RemoteException, InterruptedException {
+        read(texts, true, (text, listeners) -> text.before.add(listeners));
     }
 
     boolean mayHaveListeners() {
         return before.stream()
-                .anyMatch(each -> each.total() > 0 || !each.unreachable().isEmpty());
+                .anyMatch(each -> each.total() + each.diverted() > 0
+                        || !each.unreachable().isEmpty());
     }
 
-    /** Learns the MD5 of what was written. That of an encrypted text is the server's choice. */
-    void written() throws CommandFailure, RemoteException, InterruptedException {
-        Entry stored = rule == null ? store.read(key) : store.read(key, rule.name());
-        if (!isOurs.test(stored)) {
-            throw new CommandFailure(Entry.name(key) + ": somebody else has changed it since, so nothing is awaited");
+    /** Learns the MD5s of what was written. That of an encrypted text is the server's choice. */
+    static void written(List<ListenerWatch> texts) throws CommandFailure, RemoteException, InterruptedException {
+        // The next read of the listeners fails for an entry that is no longer readable.
+        Map<ConfigKey, Entry> base =
+                texts.isEmpty() ? Map.of() : texts.get(0).store.read(baseKeys(texts), denied -> {});
+        for (ListenerWatch text : texts) {
+            Entry stored = text.rule == null ? base.get(text.key) : text.store.read(text.key, text.rule.name());
+            if (!text.isOurs.test(stored)) {
+                throw new CommandFailure(
+                        Entry.name(text.key) + ": somebody else has changed it since, so nothing is awaited");
+            }
+            text.md5 = stored == null ? "" : stored.md5();
         }
-        md5 = stored == null ? "" : stored.md5();
     }
 
-    void readAfter() throws RemoteException, InterruptedException {
-        Listeners now;
+    static void readAfter(List<ListenerWatch> texts) throws RemoteException, InterruptedException {
         try {
-            now = Listeners.of(store, key, release());
+            read(texts, false, ListenerWatch::addAfter);
         } catch (RemoteException e) {
             if (!e.isTransient()) {
                 throw e;
             }
-            unread = CommandFailure.ofCall(e);
-            return;
+            texts.forEach(text -> text.unread = CommandFailure.ofCall(e));
         }
+    }
+
+    private void addAfter(Listeners now) {
         unread = now.isAbout(md5) ? "" : "a member lacks the change, or somebody else has changed the entry since";
         if (unread.isEmpty()) {
             after.addLast(now);
@@ -125,6 +156,11 @@ final class ListenerWatch {
     /** A release that reaches nobody has proved nothing. */
     boolean hasFailed() {
         return !after.isEmpty() && after.getLast().hasFailure() || rule != null && reachesNobody();
+    }
+
+    /** Returns how many listeners a gray release keeps from the text. Going back would not help them. */
+    int unreached() {
+        return after.isEmpty() ? 0 : after.getLast().unreached();
     }
 
     /** Describes the listeners from before the write that none of the last reads has. */
@@ -166,18 +202,22 @@ final class ListenerWatch {
     /** Prints the listeners that are not well, and the counts. */
     void report(Terminal terminal, boolean named) {
         String prefix = named ? Entry.name(key) + ": " : "";
+        if (unreached() > 0) {
+            terminal.note(prefix + "listeners that get an older gray release instead: " + unreached());
+        }
         if (reachesNobody()) {
+            boolean diverted = after.stream().anyMatch(each -> each.diverted() > 0);
             terminal.note(prefix
-                    + (rule == null
-                            ? "nobody listens, so no application has tried the text"
-                            : "the release reaches no listener, so it has proved nothing"));
+                    + (rule != null
+                            ? "the release reaches no listener, so it has proved nothing"
+                            : (diverted ? "all listeners get a gray release" : "nobody listens")
+                                    + ", so no application has tried the text"));
             return;
         }
         Listeners now = after.peekLast();
         if (now != null) {
             List<String> lines = new ArrayList<>();
-            now.rows().stream()
-                    .filter(row -> row.state().compareTo(ListenerState.RECEIVED) < 0)
+            unwell(now)
                     .forEach(row -> lines.add(Stream.of(
                                     row.address(),
                                     row.application(),
@@ -197,6 +237,31 @@ final class ListenerWatch {
         if (!obstacle().isEmpty()) {
             terminal.note(prefix + "timed out: " + obstacle());
         }
+    }
+
+    /** Adds what {@link #report} prints. */
+    void describe(ObjectNode json) {
+        json.put("groupName", key.group()).put("dataId", key.dataId());
+        if (rule != null) {
+            json.put("grayName", rule.name());
+        }
+        ObjectNode states =
+                json.put("unreached", unreached()).put("obstacle", obstacle()).putObject("states");
+        ArrayNode unwell = json.putArray("listeners");
+        Listeners now = after.peekLast();
+        if (now != null) {
+            now.counts().forEach((state, count) -> states.put(state.externalName(), count));
+            unwell(now)
+                    .forEach(row -> unwell.addObject()
+                            .put("ip", row.address())
+                            .put("application", row.application())
+                            .put("state", row.state().externalName())
+                            .put("reason", row.reason()));
+        }
+    }
+
+    private static Stream<Listeners.Row> unwell(Listeners listeners) {
+        return listeners.rows().stream().filter(row -> row.state().compareTo(ListenerState.RECEIVED) < 0);
     }
 
     private static String summary(Listeners listeners) {
@@ -220,28 +285,31 @@ final class ListenerWatch {
                 .filter(line -> !line.isEmpty());
     }
 
-    /** Returns the command that takes the text back; empty if the history has no version for that. */
-    String wayBack() throws RemoteException, InterruptedException {
+    /** Returns whether the command has changed the text. */
+    boolean isChanged() {
+        return !before.get(0).isAbout(md5);
+    }
+
+    /** Returns the words of the command that takes the text back; none if the history has no version for that. */
+    List<String> wayBack() throws RemoteException, InterruptedException {
         String entry = Entry.name(key);
-        String where = key.namespace().equals(ServiceKey.DEFAULT_NAMESPACE) ? "" : " -n " + key.namespace();
         if (rule != null) {
-            return "registry config gray stop " + entry + " " + rule.name() + where;
+            return List.of("config", "gray", "stop", entry, rule.name());
         }
         // If this command has changed nothing, the latest change is to blame only for a rejection.
-        boolean unchanged = before.get(0).isAbout(md5);
-        if (unchanged && after.stream().noneMatch(Listeners::hasFailure)) {
-            return "";
+        if (!isChanged() && after.stream().noneMatch(Listeners::hasFailure)) {
+            return List.of();
         }
-        if (!unchanged && before.get(0).baseMd5().isEmpty()) {
-            return "registry config delete " + entry + " --heal" + where;
+        Optional<Entry> last = store.latestChange(key);
+        String changeSet = last.map(version -> version.field("changeSetId")).orElse("");
+        if (!changeSet.isEmpty()) {
+            return List.of("config", "undo", changeSet);
         }
-        // The version of a rollback's second write holds only the text of the first one.
-        return EntryStore.retrying(() -> store.client().versions(store.client().place(key))).stream()
-                .filter(version -> version.field("grayName").isEmpty())
-                .filter(version -> !version.field("message").startsWith(Heal.message(2, "")))
-                .findFirst()
-                .filter(last -> !last.field("opType").startsWith("I"))
-                .map(last -> "registry config rollback " + entry + " " + last.id() + where)
-                .orElse("");
+        if (isChanged() && before.get(0).baseMd5().isEmpty()) {
+            return List.of("config", "delete", entry, "--heal");
+        }
+        return last.filter(version -> !version.field("opType").startsWith("I"))
+                .map(version -> List.of("config", "rollback", entry, Long.toString(version.id())))
+                .orElse(List.of());
     }
 }

@@ -5,11 +5,15 @@ import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Paging;
 import io.registry.server.diagnostics.ApplicationNames;
+import io.registry.server.http.EntryName;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
+import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
+import io.registry.server.syntax.Secrets;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,10 +28,18 @@ import tools.jackson.databind.node.MissingNode;
  * @param baseMd5 empty if the entry is absent
  * @param rows the worst first; not all if there are more than a page
  * @param counts of all listeners. Those of a planned release are behind or have received the text
+ * @param diverted the listeners that get a gray release instead of the base text
+ * @param unreached those of them whose release is older than the base text
  * @param unreachable the members that did not answer
  */
 record Listeners(
-        String release, String baseMd5, List<Row> rows, Map<ListenerState, Integer> counts, List<String> unreachable) {
+        String release,
+        String baseMd5,
+        List<Row> rows,
+        Map<ListenerState, Integer> counts,
+        int diverted,
+        int unreached,
+        List<String> unreachable) {
 
     static final String ONLY_RECEIVED =
             "a listener has only received the text: its client does not report whether it worked, so check the application";
@@ -54,13 +66,28 @@ record Listeners(
                     Json.text(row, "protocol").equals("http"),
                     Json.text(row, "md5"),
                     state,
-                    state == ListenerState.RETRYING ? "its refresh probably fails" : Json.text(row, "reason"));
+                    state == ListenerState.RETRYING
+                            ? "its refresh probably fails"
+                            : Secrets.mask(Json.text(row, "reason")));
         }
     }
 
     static Listeners of(EntryStore store, ConfigKey key, String release) throws RemoteException, InterruptedException {
         Call call = call(store, key, null, Paging.SIZE_MAX);
         return parse(store.server().envelope(release.isEmpty() ? call : call.with("grayName", release)), release);
+    }
+
+    /** Asks about many base texts in few calls. {@code failing} adds the other entries that a listener rejects or retries. */
+    static Map<ConfigKey, Listeners> of(EntryStore store, String namespace, List<ConfigKey> keys, boolean failing)
+            throws RemoteException, InterruptedException {
+        Map<ConfigKey, Listeners> found = new LinkedHashMap<>();
+        for (int from = 0; from < keys.size() || from == 0 && failing; from += EntryName.COUNT_MAX) {
+            List<ConfigKey> some = keys.subList(from, Math.min(keys.size(), from + EntryName.COUNT_MAX));
+            Call call = EntryStore.naming("/listeners/batch", namespace, some).with("failing", failing && from == 0);
+            JsonNode answer = EntryStore.retrying(() -> store.server().envelope(call));
+            answer.path("data").forEach(data -> found.put(new Entry(data).key(namespace), parse(answer, data, "")));
+        }
+        return found;
     }
 
     /** Returns those that a rule would choose. */
@@ -80,7 +107,10 @@ record Listeners(
     }
 
     private static Listeners parse(JsonNode answer, String release) {
-        JsonNode data = answer.path("data");
+        return parse(answer, answer.path("data"), release);
+    }
+
+    private static Listeners parse(JsonNode answer, JsonNode data, String release) {
         JsonNode outcomes = ofRelease(data.path("outcomes"), release);
         Map<ListenerState, Integer> counts = new EnumMap<>(ListenerState.class);
         outcomes.path("states")
@@ -101,6 +131,14 @@ record Listeners(
                         .map(Row::of)
                         .toList(),
                 counts,
+                data.path("outcomes")
+                        .valueStream()
+                        .filter(each -> release.isEmpty()
+                                && !Json.text(each, "grayName").isEmpty())
+                        .flatMap(each -> each.path("states").valueStream())
+                        .mapToInt(count -> count.asInt(0))
+                        .sum(),
+                data.path("unreached").asInt(0),
                 answer.path("unreachable").valueStream().map(JsonNode::asString).toList());
     }
 

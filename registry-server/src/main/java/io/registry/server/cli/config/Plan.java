@@ -12,17 +12,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Predicate;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What would make a namespace equal to a folder.
- *
- * @param equal the files that need no step
- * @param errors by file; threads may add to it
- */
-record Plan(List<Step> steps, List<Draft> equal, SortedMap<String, String> errors) {
+/** What would make a namespace equal to a folder. */
+final class Plan {
 
     /** Null stands for an absent entry. */
     record Step(
@@ -30,81 +24,138 @@ record Plan(List<Step> steps, List<Draft> equal, SortedMap<String, String> error
         String name() {
             return Entry.name(key);
         }
+
+        String result() {
+            return after == null ? "deleted" : before == null ? "created" : "updated";
+        }
     }
 
-    /** Reads only those entries whose row in the list does not prove them equal. */
-    static Plan of(
-            Terminal terminal,
-            Folder folder,
-            EntryStore store,
-            String namespace,
-            boolean prune,
-            boolean syntaxToo,
-            Predicate<String> leftAlone)
-            throws IOException, InterruptedException {
-        SortedMap<String, Entry> listed = store.list(namespace);
+    /** The deletions come last, so that a renamed entry goes only once its successor is there. */
+    final List<Step> steps = new ArrayList<>();
+
+    /** The files that need no step. */
+    final List<Draft> equal = new ArrayList<>();
+
+    /** With {@code --prune}, the entries of groups that have no files and that the folder does not claim. They stay. */
+    final List<ConfigKey> strays = new ArrayList<>();
+
+    /** The gray releases of what is compared. */
+    final List<Entry> releases = new ArrayList<>();
+
+    /** By file. */
+    final SortedMap<String, String> errors;
+
+    final String namespace;
+
+    private final Folder folder;
+    private final boolean prune;
+    private final Set<String> groups = new HashSet<>();
+
+    Plan(Folder folder, String namespace, boolean prune) {
+        this.folder = folder;
+        this.namespace = namespace;
+        this.prune = prune;
+        this.errors = new TreeMap<>(folder.errors);
+        folder.drafts.values().forEach(draft -> groups.add(draft.key().group()));
+    }
+
+    /** Fills the plan. Without {@code withTexts}, the entries of the steps may lack their texts. */
+    void compare(Terminal terminal, EntryStore store, boolean withTexts) throws IOException, InterruptedException {
+        SortedMap<String, Entry> listed = store.list(namespace, folder.onlyGroup);
         if (listed.isEmpty()) {
-            NamespaceCheck.requireId(terminal, store, namespace);
+            NamespaceCheck.requireExisting(store, namespace);
         }
-        listed.keySet().removeIf(leftAlone);
-        List<ConfigKey> suspects = new ArrayList<>();
-        Set<String> groups = new HashSet<>();
+        List<ConfigKey> unclear = new ArrayList<>();
         folder.drafts.forEach((name, draft) -> {
-            groups.add(draft.key().group());
-            if (!draft.matches(listed.get(name))) {
-                suspects.add(draft.key());
+            Entry row = listed.get(name);
+            // The list omits what the caller may not read, and what Dubbo has written.
+            if (row == null
+                    || !draft.matches(row)
+                            && (withTexts || row.isEncrypted() || draft.text().indexOf(0) >= 0)) {
+                unclear.add(draft.key());
             }
         });
-        listed.forEach((name, row) -> {
-            boolean hasFile =
-                    folder.drafts.containsKey(name) || folder.skipped.contains(name) || folder.errors.containsKey(name);
-            if (!hasFile && groups.contains(row.field("groupName"))) {
-                if (folder.couldNotWrite(row.key(namespace))) {
-                    terminal.note(
-                            name + ": has no file because that could not be written, and stays even with --prune");
-                } else if (prune) {
-                    suspects.add(row.key(namespace));
-                } else {
-                    terminal.note(name + ": has no file, and stays without --prune");
-                }
+        unclear.forEach(key -> listed.remove(Entry.name(key)));
+        store.read(
+                        unclear,
+                        key -> errors.put(Entry.name(key), "you may not read it (expected: the permission to read)"))
+                .forEach((key, entry) -> listed.put(Entry.name(key), entry));
+        folder.drafts.forEach((name, draft) -> {
+            Entry before = listed.get(name);
+            if (draft.matches(before)) {
+                equal.add(draft);
+            } else {
+                steps.add(new Step(draft.key(), before, draft));
             }
         });
-        if (prune && folder.onlyGroup == null) {
-            listed.values().stream()
-                    .map(row -> row.field("groupName"))
-                    .filter(group -> !groups.contains(group))
-                    .distinct()
-                    .forEach(group -> terminal.note(group + ": the group has no files, so --prune leaves its entries"));
+        listed.values().forEach(row -> addUnfiled(terminal, row));
+        for (Entry release : EntryStore.retrying(() -> store.client().releases(namespace))) {
+            if (folder.drafts.containsKey(release.name()) || prune && folder.lacks(release.key(namespace))) {
+                releases.add(release);
+            }
         }
-        SortedMap<String, Step> steps = new ConcurrentSkipListMap<>();
-        new Progress(terminal, "comparing").each(suspects, key -> {
-            String name = Entry.name(key);
-            Draft after = folder.drafts.get(name);
-            Entry before = listed.containsKey(name) ? store.read(key) : null;
-            if (after == null ? before != null : !after.matches(before)) {
-                steps.put(name, new Step(key, before, after));
+    }
+
+    private void addUnfiled(Terminal terminal, Entry row) {
+        ConfigKey key = row.key(namespace);
+        if (!folder.lacks(key)) {
+            return;
+        }
+        if (!claims(key)) {
+            if (prune) {
+                strays.add(key);
             }
-        });
-        SortedMap<String, String> errors = new ConcurrentSkipListMap<>(folder.errors);
-        List<Draft> equal = folder.drafts.values().stream()
-                .filter(draft -> !steps.containsKey(Entry.name(draft.key())))
-                .toList();
-        for (Step step : steps.values()) {
-            if (step.after() != null) {
+        } else if (folder.couldNotWrite(key)) {
+            terminal.note(row.name() + ": has no file because that could not be written, and stays even with --prune");
+        } else if (prune) {
+            steps.add(new Step(key, row, null));
+        } else {
+            terminal.note(row.name() + ": has no file, and stays without --prune");
+        }
+    }
+
+    private boolean claims(ConfigKey key) {
+        return folder.ownership.isDeclared() || groups.contains(key.group());
+    }
+
+    /** Returns whether the folder wants an entry to be absent. */
+    boolean prunes(ConfigKey key) {
+        return prune && folder.lacks(key) && claims(key) && !folder.couldNotWrite(key);
+    }
+
+    /** Makes the checks that need no server. */
+    void checkFiles(Terminal terminal, boolean syntaxToo) {
+        try (Progress progress = new Progress(terminal, "checking")) {
+            for (Step step : steps) {
+                Draft after = step.after();
+                if (after == null) {
+                    continue;
+                }
+                progress.show(step.name());
                 if (folder.notReplaced.contains(step.name())) {
                     errors.putIfAbsent(
                             step.name(),
                             "may be outdated, because the last pull could not replace it"
                                     + " (expected: a pull that writes it, or no comment on it in .metadata.yml)");
                 }
+                if (step.before() != null && Folder.isGenerated(step.name())) {
+                    errors.putIfAbsent(
+                            step.name(),
+                            "would overwrite an entry that is named like those which Dubbo writes"
+                                    + " (expected: no such file, or --skip-generated)");
+                }
                 try {
-                    step.after().check(step.before(), syntaxToo, terminal);
+                    after.check(step.before(), syntaxToo, terminal);
                 } catch (CommandFailure | RegistryException e) {
-                    errors.put(step.name(), String.valueOf(e.getMessage()));
+                    errors.putIfAbsent(step.name(), String.valueOf(e.getMessage()));
                 }
             }
         }
-        return new Plan(List.copyOf(steps.values()), equal, errors);
+    }
+
+    /** Returns the steps of the files that have no error. */
+    List<Step> validSteps() {
+        return steps.stream().filter(step -> !errors.containsKey(step.name())).toList();
     }
 
     /** Names each error, and fails if there is one. */

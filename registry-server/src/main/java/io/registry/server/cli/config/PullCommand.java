@@ -4,6 +4,7 @@ import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
+import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.remote.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,9 +27,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         description = {
-            "Writes the entries of a namespace into a folder.",
+            "Writes the entries of a namespace into a folder, as private files.",
             "Replaces files that differ, and deletes none. Exits with 2 if an entry could not be written."
-        })
+        },
+        footer = "registry config pull -n prod entries")
 public final class PullCommand extends ConfigCommand {
 
     @Parameters(paramLabel = "DIR", description = "Gets a file GROUP/dataId for each entry, and .metadata.yml.")
@@ -58,7 +59,9 @@ public final class PullCommand extends ConfigCommand {
         int written = 0;
         List<String> failed = new ArrayList<>();
         List<String> notPortable = new ArrayList<>();
+        Progress progress = new Progress(terminal, "writing");
         for (Entry entry : entries) {
+            progress.show(entry.name());
             try {
                 FolderWriter.Written file = writer.write(entry.field("groupName"), entry.field("dataId"), entry.text());
                 written += file.changed() ? 1 : 0;
@@ -73,6 +76,7 @@ public final class PullCommand extends ConfigCommand {
                 failed.add(entry.name());
             }
         }
+        progress.close();
         writer.describe(List.copyOf(items.values()), failed);
         if (!notPortable.isEmpty()) {
             terminal.note(notPortable.get(0) + ": Windows cannot check out this name; files with such names: "
@@ -82,7 +86,9 @@ public final class PullCommand extends ConfigCommand {
                 Folder.read(root, namespace.get(terminal), group.get()).drafts.keySet());
         entries.forEach(entry -> left.remove(entry.name()));
         left.removeIf(generated::skips);
-        left.forEach(name -> terminal.note(name + ": has no entry; the file stays"));
+        left.forEach(name -> terminal.note(name
+                + (Folder.isGenerated(name) ? ": is named like what Dubbo writes, and is not pulled" : ": has no entry")
+                + "; the file stays"));
         terminal.print(written + " written, " + (entries.size() - written - failed.size()) + " unchanged"
                 + (failed.isEmpty() ? "" : ", " + failed.size() + " not written"));
         return failed.isEmpty() ? 0 : ERROR;
@@ -91,22 +97,18 @@ public final class PullCommand extends ConfigCommand {
     private Collection<Entry> read(Terminal terminal) throws UsageError, IOException, InterruptedException {
         String id = namespace.get(terminal);
         EntryStore store = store(terminal);
-        SortedMap<String, Entry> entries = new ConcurrentSkipListMap<>();
-        String only = group.get();
-        List<Entry> rows = store.list(id).values().stream()
-                .filter(row -> only == null || only.equals(row.field("groupName")))
-                .filter(row -> !generated.skips(row.name()))
-                .toList();
-        new Progress(terminal, "reading").each(rows, row -> {
-            Entry entry = store.read(row.key(id));
-            if (entry != null) {
-                entries.put(entry.name(), entry);
-            }
-        });
-        if (entries.isEmpty()) {
-            NamespaceCheck.requireId(terminal, store, id);
+        Ownership ownership =
+                Folder.ownership(Files.isDirectory(directory) ? directory.toRealPath() : directory, group.get());
+        Collection<Entry> rows = store.list(id, group.get()).values();
+        if (rows.isEmpty()) {
+            NamespaceCheck.requireExisting(store, id);
         }
-        return entries.values();
+        List<ConfigKey> keys = rows.stream()
+                .filter(row -> !ownership.excludes(row.name()))
+                .map(row -> row.key(id))
+                .toList();
+        return store.read(keys, key -> terminal.note(Entry.name(key) + ": you may no longer read it"))
+                .values();
     }
 
     private static Map<String, String> item(Entry entry) {

@@ -42,6 +42,8 @@ class WriteRoutesTest {
             Map.entry("POST /v1/auth/users/admin", "it always answers code 409"),
             Map.entry("POST /v3/auth/user/admin", "it always answers code 409"),
             Map.entry("POST /v1/cs/configs/listener", "it is a long poll"),
+            Map.entry("POST /v3/admin/cs/config/read", "it only reads"),
+            Map.entry("POST /v3/admin/cs/config/listeners/batch", "it only reads"),
             Map.entry("POST /v3/auth/ldap/test", DRY),
             Map.entry("POST /v3/admin/cs/config/check", DRY),
             Map.entry("POST /v3/admin/cs/config/changes/check", DRY),
