@@ -154,7 +154,8 @@ final class DefaultConfigService implements ConfigService {
 
     private CompletableFuture<Void> addListener(Entry key, ConfigListener listener) {
         Executor executor = listener.executor();
-        return calls.start(() -> core.configs().subscribe(this, key, listener, executor, core.callMax()));
+        Runnable after = listener.afterChanges();
+        return calls.start(() -> core.configs().subscribe(this, key, listener, executor, after, core.callMax()));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.registry.client.cache.ConfigFiles;
 import io.registry.client.cache.ConfigVersion;
 import io.registry.client.grpc.GrpcClient;
 import io.registry.client.grpc.GrpcConnection;
+import io.registry.client.listen.ConfigCalls;
 import io.registry.client.listen.ConfigSubscription;
 import io.registry.client.listen.ListenerThreads;
 import io.registry.client.redo.ConfigListenEntry;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A subscription first reads its entry, and then listens with the MD5 of the result. A push carries no text: the
  * client listens again, reads the entry if the server calls it stale, and listens with the new MD5. Asking first lets a
- * member that knows it lags keep its outdated text to itself.
+ * member that knows it lags keep its outdated text to itself. Listeners and the disk get a changed text when the
+ * {@link HeldChanges} release it.
  *
  * <p><b>Threading</b>: for the client loop, but for {@link #status}.
  */
@@ -67,7 +69,8 @@ public final class ConfigEntries {
 
     private final ListenerThreads threads;
     private final Map<Entry, Tracked> entries = new ConcurrentHashMap<>();
-    private final ConfigListenEntry listens = new ConfigListenEntry(this::stale);
+    private final HeldChanges held;
+    private final ConfigListenEntry listens;
 
     private long connectedMillis;
 
@@ -88,6 +91,8 @@ public final class ConfigEntries {
         this.files = files;
         this.good = good;
         this.threads = threads;
+        this.held = new HeldChanges(loop, new Subscribed());
+        this.listens = new ConfigListenEntry(held);
     }
 
     /** Reads an entry. Falls back on memory or disk if the servers fail, or do not answer within {@code max}. */
@@ -121,16 +126,25 @@ public final class ConfigEntries {
 
     /** Adds a listener. The result completes when a server has the subscription; a rejection removes the listener. */
     public CompletableFuture<Void> subscribe(
-            Object owner, Entry key, ConfigListener listener, @Nullable Executor executor, Duration max) {
+            Object owner,
+            Entry key,
+            ConfigListener listener,
+            @Nullable Executor executor,
+            @Nullable Runnable after,
+            Duration max) {
         Tracked entry = track(key);
         boolean added = entry.subscriptions.stream().noneMatch(each -> each.is(owner, listener));
         if (added) {
-            entry.subscriptions.add(new ConfigSubscription(
-                    owner, entry.read.subject(), listener, executor, threads, loop::execute, entry::sendOutcome));
+            String subject = entry.read.subject();
+            ConfigCalls calls =
+                    sharedCalls(owner, after).orElseGet(() -> new ConfigCalls(subject, executor, after, threads));
+            entry.subscriptions.add(
+                    new ConfigSubscription(owner, subject, listener, calls, loop::execute, entry::sendOutcome));
         }
         if (listens.contains(key)) {
             entry.notifyListeners();
         } else {
+            held.await(key);
             Outcome.of(read(key, max), (config, failure) -> {
                 if (failure == null) {
                     entry.notifyListeners();
@@ -145,6 +159,17 @@ public final class ConfigEntries {
                 unsubscribe(owner, key, listener);
             }
         });
+    }
+
+    @SuppressWarnings("ReferenceEquality") // listeners share their calls by returning one object
+    private Optional<ConfigCalls> sharedCalls(Object owner, @Nullable Runnable after) {
+        return after == null
+                ? Optional.empty()
+                : entries.values().stream()
+                        .flatMap(entry -> entry.subscriptions.stream())
+                        .filter(each -> each.isOf(owner) && each.calls().after() == after)
+                        .map(ConfigSubscription::calls)
+                        .findAny();
     }
 
     /** Waits for the first read, and then for as many batches as it takes. */
@@ -231,6 +256,10 @@ public final class ConfigEntries {
     /** Called for each new connection, before anything is sent on it. */
     public void connected() {
         connectedMillis = loop.nowMillis();
+        held.connected(entries.values().stream()
+                .filter(entry -> !entry.subscriptions.isEmpty() && !listens.contains(entry.key))
+                .map(entry -> entry.key)
+                .toList());
     }
 
     /** Handles a push. */
@@ -291,18 +320,45 @@ public final class ConfigEntries {
         return new ClientStatus(client.state(), server, 0, 0, subscriptions, subscribed, refused);
     }
 
-    private void stale(GrpcConnection connection, Entry key) {
-        Tracked entry = entries.get(key);
-        if (entry != null && listens.contains(key)) {
-            entry.staleOn = connection;
-            entry.readInBackground();
-        }
-    }
-
     private Tracked track(Entry key) {
         Tracked entry = entries.computeIfAbsent(key, Tracked::new);
         entry.usedMillis = loop.nowMillis();
         return entry;
+    }
+
+    private final class Subscribed implements HeldChanges.Entries {
+
+        @Override
+        public void compare(Entry key) {
+            Tracked entry = track(key);
+            if (listens.contains(key)) {
+                entry.listen();
+            } else {
+                entry.readInBackground();
+            }
+        }
+
+        @Override
+        public boolean read(GrpcConnection connection, Entry key) {
+            Tracked entry = entries.get(key);
+            if (entry == null || !listens.contains(key)) {
+                return false;
+            }
+            entry.staleOn = connection;
+            entry.readInBackground();
+            return true;
+        }
+
+        @Override
+        public void release(List<Entry> keys) {
+            Map<ConfigSubscription, ConfigVersion> states = new LinkedHashMap<>();
+            for (Entry key : keys) {
+                Tracked entry = track(key);
+                entry.save(entry.view.believed());
+                entry.addStates(states);
+            }
+            ConfigCalls.offer(states);
+        }
     }
 
     /** An entry that has listeners or was used lately. */
@@ -315,6 +371,9 @@ public final class ConfigEntries {
 
         /** The connection whose server has called the client's text stale; null once the entry has been read. */
         private @Nullable GrpcConnection staleOn;
+
+        /** What was last given to the listeners; null if they have got nothing. */
+        private @Nullable ConfigVersion offered;
 
         /** What was last given to the disk; null if the copy may hold something else. */
         private @Nullable ConfigVersion saved;
@@ -346,20 +405,23 @@ public final class ConfigEntries {
             ConfigVersion earlier = view.believed();
             String before = md5();
             view.answered(connection, version, isTrusted(connection, version));
-            if (version.equals(view.latest()) && !version.equals(saved)) {
-                saved = version;
-                files.save(key, version);
-                if (version.config() == null) {
-                    marked = version;
-                    good.save(key, version);
-                }
-            }
             boolean wasStale = staleOn != null;
             staleOn = null;
+            boolean isNew = !subscriptions.isEmpty() && (!listens.contains(key) || !md5().equals(before));
+            if (isNew) {
+                // A first state need not wait, unless its listener takes it together with others.
+                boolean hold = offered == null
+                        ? subscriptions.stream().anyMatch(each -> each.calls().after() != null)
+                        : !md5().equals(offered.md5());
+                held.read(key, hold, listens.size() == (listens.contains(key) ? 1 : 0));
+            }
+            if (!held.holds(key)) {
+                save(version);
+            }
             if (subscriptions.isEmpty()) {
                 return;
             }
-            if (!listens.contains(key) || !md5().equals(before)) {
+            if (isNew) {
                 notifyListeners();
                 listen();
                 return;
@@ -371,6 +433,17 @@ public final class ConfigEntries {
             if (wasStale) {
                 compareAgain.cancel();
                 compareAgain = loop.after(COMPARE_AGAIN, () -> pushed(key));
+            }
+        }
+
+        private void save(@Nullable ConfigVersion version) {
+            if (version != null && version.equals(view.latest()) && !version.equals(saved)) {
+                saved = version;
+                files.save(key, version);
+                if (version.config() == null) {
+                    marked = version;
+                    good.save(key, version);
+                }
             }
         }
 
@@ -422,9 +495,17 @@ public final class ConfigEntries {
         }
 
         private void notifyListeners() {
-            ConfigVersion believed = view.believed();
-            if (believed != null) {
-                subscriptions.forEach(each -> each.offer(believed));
+            Map<ConfigSubscription, ConfigVersion> states = new LinkedHashMap<>();
+            addStates(states);
+            ConfigCalls.offer(states);
+        }
+
+        /** Adds the state that each listener is to have: the last one while a change is held. */
+        private void addStates(Map<ConfigSubscription, ConfigVersion> states) {
+            ConfigVersion due = held.holds(key) ? offered : view.believed();
+            if (due != null && !subscriptions.isEmpty()) {
+                offered = due;
+                subscriptions.forEach(each -> states.put(each, due));
             }
         }
 
@@ -432,8 +513,15 @@ public final class ConfigEntries {
             subscription.end();
             subscriptions.remove(subscription);
             usedMillis = loop.nowMillis();
-            if (subscriptions.isEmpty() && listens.remove(key)) {
-                redo.changedInBackground(listens);
+            if (subscriptions.isEmpty()) {
+                if (held.holds(key)) {
+                    save(view.believed());
+                }
+                held.forget(key);
+                offered = null;
+                if (listens.remove(key)) {
+                    redo.changedInBackground(listens);
+                }
             }
             sendOutcome();
         }

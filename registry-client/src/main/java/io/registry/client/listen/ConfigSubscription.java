@@ -5,26 +5,20 @@ import io.registry.api.listen.ConfigOutcome;
 import io.registry.client.cache.ConfigVersion;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One listener of a configuration entry. States that arrive during a callback are merged.
+ * One listener of a configuration entry.
  *
- * <p><b>Threading</b>: the client loop offers states, and the mailbox delivers them one at a time. The outcome
+ * <p><b>Threading</b>: the client loop offers states, and the {@link ConfigCalls} deliver them one at a time. The outcome
  * belongs to the loop, so that what a listener reports during its call arrives before the end of that call.
  */
-public final class ConfigSubscription implements Mailbox.Recipient {
-
-    private static final Logger log = LoggerFactory.getLogger(ConfigSubscription.class);
+public final class ConfigSubscription {
 
     private final Object owner;
     private final String subject;
     private final ConfigListener listener;
-    private final Mailbox mailbox;
-    private final AtomicReference<@Nullable ConfigVersion> next = new AtomicReference<>();
+    private final ConfigCalls calls;
     private volatile boolean ended;
 
     /** The MD5 and type of the last state delivered; null before the first. Written by one call at a time. */
@@ -49,8 +43,7 @@ public final class ConfigSubscription implements Mailbox.Recipient {
             Object owner,
             String subject,
             ConfigListener listener,
-            @Nullable Executor executor,
-            ListenerThreads threads,
+            ConfigCalls calls,
             Executor loop,
             Runnable onOutcome) {
         this.loop = loop;
@@ -58,7 +51,7 @@ public final class ConfigSubscription implements Mailbox.Recipient {
         this.owner = owner;
         this.subject = subject;
         this.listener = listener;
-        this.mailbox = new Mailbox(threads, executor, this);
+        this.calls = calls;
     }
 
     public boolean is(Object otherOwner, ConfigListener otherListener) {
@@ -69,10 +62,8 @@ public final class ConfigSubscription implements Mailbox.Recipient {
         return owner == otherOwner;
     }
 
-    /** Delivers a state unless the listener already has its text and type. */
-    public void offer(ConfigVersion version) {
-        next.set(version);
-        mailbox.signal();
+    public ConfigCalls calls() {
+        return calls;
     }
 
     /** Returns what the listener has made of a text. */
@@ -95,21 +86,15 @@ public final class ConfigSubscription implements Mailbox.Recipient {
         ended = true;
     }
 
-    @Override
-    public String subject() {
-        return subject;
+    boolean hasEnded() {
+        return ended;
     }
 
-    @Override
-    public boolean hasPending() {
-        return !ended && next.get() != null;
-    }
-
-    @Override
-    public void deliver() {
-        ConfigVersion version = next.getAndSet(null);
-        if (version == null || ended || identity(version).equals(delivered)) {
-            return;
+    /** Calls the listener; returns null if it already has that text and type. */
+    @Nullable
+    ConfigOutcome call(ConfigVersion version) {
+        if (ended || identity(version).equals(delivered)) {
+            return null;
         }
         delivered = identity(version);
         loop.execute(() -> {
@@ -117,7 +102,10 @@ public final class ConfigSubscription implements Mailbox.Recipient {
             reported = ConfigOutcome.APPLIED;
             called(ConfigOutcome.APPLYING);
         });
-        ConfigOutcome outcome = call(version);
+        return ConfigCalls.run(subject, () -> listener.onChange(Optional.ofNullable(version.config())));
+    }
+
+    void finish(ConfigOutcome outcome) {
         loop.execute(() -> called(outcome));
     }
 
@@ -126,26 +114,9 @@ public final class ConfigSubscription implements Mailbox.Recipient {
         onOutcome.run();
     }
 
-    private ConfigOutcome call(ConfigVersion version) {
-        try {
-            listener.onChange(Optional.ofNullable(version.config()));
-            return ConfigOutcome.APPLIED;
-        } catch (Throwable e) { // a failing listener must not affect the others
-            log.warn("listener failed: {}", subject, withoutMessage(e));
-            return ConfigOutcome.rejected(e.getClass().getName());
-        }
-    }
-
     private static String identity(ConfigVersion version) {
         return version.config() == null
                 ? ""
                 : version.md5() + " " + version.config().type();
-    }
-
-    /** A parser's message often quotes the text. */
-    private static Throwable withoutMessage(Throwable failure) {
-        Throwable shown = new Throwable(failure.getClass().getName());
-        shown.setStackTrace(failure.getStackTrace());
-        return shown;
     }
 }

@@ -17,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,17 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
     /** A third of what nacos-client sends; with the longest names and reasons, less than 2 MB. */
     private static final int BATCH_MAX = 1_000;
 
-    private final BiConsumer<GrpcConnection, Entry> onStale;
+    /** What the entries are compared for. */
+    public interface Comparer {
+
+        /** Called before the last request that is due. Returns whether its response is to cover all subscriptions. */
+        boolean asksForAll();
+
+        /** Receives the response to a request with some entries, and whether that has asked for all. */
+        void compared(GrpcConnection connection, List<Entry> sent, ServerAnswer.StaleConfigs answer, boolean all);
+    }
+
+    private final Comparer comparer;
 
     /** What the server is to know of each subscribed entry. */
     private final Map<Entry, ConfigRequest.Known> subscribed = new LinkedHashMap<>();
@@ -48,19 +57,14 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
     private List<Entry> batch = List.of();
 
     private boolean batchListens;
-    private List<Entry> stale = List.of();
-    private List<Entry> denied = List.of();
+    private boolean batchAsksForAll;
+    private ServerAnswer.@Nullable StaleConfigs decoded;
 
     /** The entries of the request that {@link #refusal()} is about. */
     private volatile Set<Entry> refused = Set.of();
 
-    /**
-     * Creates an entry without subscriptions.
-     *
-     * @param onStale receives each subscribed entry of which a server has another state, or which it denies
-     */
-    public ConfigListenEntry(BiConsumer<GrpcConnection, Entry> onStale) {
-        this.onStale = onStale;
+    public ConfigListenEntry(Comparer comparer) {
+        this.comparer = comparer;
     }
 
     /** Subscribes to an entry, or has it compared again. */
@@ -91,6 +95,10 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
 
     public boolean contains(Entry key) {
         return subscribed.containsKey(key);
+    }
+
+    public int size() {
+        return subscribed.size();
     }
 
     /** Whether the server has the subscription. Thread-safe. */
@@ -142,18 +150,19 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
         Set<Entry> due = batchListens ? toListen : toCancel;
         batch = due.stream().limit(BATCH_MAX).toList();
         batch.forEach(due::remove);
+        batchAsksForAll = batchListens && toListen.isEmpty() && comparer.asksForAll();
         return new ConfigRequest.Listen(
                 batchListens,
                 batch.stream()
                         .map(key -> subscribed.getOrDefault(key, new ConfigRequest.Known(key, "")))
-                        .toList());
+                        .toList(),
+                batchAsksForAll);
     }
 
     @Override
     Ack acknowledgement(Envelope answer) throws MalformedBodyException {
         ServerAnswer.StaleConfigs read = ServerDecoder.staleConfigs(answer);
-        stale = read.entries();
-        denied = read.denied();
+        decoded = read;
         return read.ack();
     }
 
@@ -165,10 +174,10 @@ public final class ConfigListenEntry extends ConfigRedoEntry {
             changed();
         }
         listened.stream().filter(this::contains).forEach(key -> acknowledgedKeys.put(key, on));
-        if (!listened.isEmpty()) {
-            stale.forEach(key -> onStale.accept(on, key));
-            // Reading them shows the refusal, and goes on until the permission is back.
-            denied.forEach(key -> onStale.accept(on, key));
+        ServerAnswer.StaleConfigs read = decoded;
+        decoded = null;
+        if (read != null && !listened.isEmpty()) {
+            comparer.compared(on, listened, read, batchAsksForAll);
         }
     }
 

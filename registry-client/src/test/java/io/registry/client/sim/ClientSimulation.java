@@ -135,6 +135,9 @@ public final class ClientSimulation {
         applications.forEach(application -> application.live(TROUBLE_MILLIS));
         if (configUser != null) {
             configUser.live(TROUBLE_MILLIS);
+            if (registry.make() == SimRegistry.Make.OURS) {
+                configUser.changeSets(TROUBLE_MILLIS);
+            }
         }
         sweep();
         trouble(chance.of("trouble"));

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of an application that follows configuration, and the operator who edits it. Each text is the place of its
- * change in the cluster's log, so a listener can tell whether it is taken back in time.
+ * change in the cluster's log, so a listener can tell whether it is taken back in time. Two further entries change
+ * only together, and get equal texts.
  */
 final class SimConfigUser {
 
     private static final List<String> DATA_IDS = List.of("a", "b");
+    private static final List<String> PAIR = List.of("x", "y");
     private static final String GROUP = "DEFAULT_GROUP";
     private static final String ABSENT = "absent";
 
@@ -33,6 +35,9 @@ final class SimConfigUser {
     private final List<SimServer> servers;
     private final Consumer<String> story;
     private final Map<String, Listener> listeners = new TreeMap<>();
+    private final SimJointListener pair = new SimJointListener();
+    private String textOfPair = ABSENT;
+    private boolean followsPair;
     private @Nullable String complaint;
 
     private final class Listener implements ConfigListener {
@@ -99,6 +104,38 @@ final class SimConfigUser {
         SimConfigs.Change change = new SimConfigs.Change(dataId, chance.odds(0.2) ? null : "v" + log.size());
         story.accept("edited: " + change);
         log.add(change);
+        replicate();
+    }
+
+    /** Follows the pair, and changes it now and then, often twice within a client's round trip. */
+    void changeSets(long untilMillis) {
+        followsPair = true;
+        PAIR.forEach(this::followInPair);
+        changePair(untilMillis);
+    }
+
+    private void followInPair(String dataId) {
+        var unused = pair.subscribe(config, dataId).whenComplete((nothing, failure) -> {
+            if (failure instanceof RegistryException known && !known.isRetryable()) {
+                followsPair = false;
+            }
+        });
+    }
+
+    private void changePair(long untilMillis) {
+        time.after(chance.upTo(chance.odds(0.6) ? 10 : 8_000), () -> {
+            if (time.nowMillis() < untilMillis) {
+                String text = chance.odds(0.1) ? null : "v" + log.size();
+                story.accept("changed the pair: " + text);
+                PAIR.forEach(dataId -> log.add(new SimConfigs.Change(dataId, text)));
+                textOfPair = text == null ? ABSENT : text;
+                replicate();
+                changePair(untilMillis);
+            }
+        });
+    }
+
+    private void replicate() {
         int size = log.size();
         for (SimServer server : servers) {
             time.after(
@@ -137,12 +174,19 @@ final class SimConfigUser {
                 return "misses " + last + " of " + listener.dataId + ", and has " + listener.heard;
             }
         }
+        if (followsPair && !pair.last().equals(List.of(textOfPair, textOfPair))) {
+            return "misses " + textOfPair + " of the pair, and has " + pair.last();
+        }
         return config.status().healthy() ? null : "has " + config.status();
     }
 
     @Nullable
     String complaint() {
-        return complaint;
+        return pair.steps.stream()
+                .filter(texts -> followsPair && texts.stream().distinct().count() > 1)
+                .map(texts -> "saw half of a change set: " + texts)
+                .findFirst()
+                .orElse(complaint);
     }
 
     void close() {

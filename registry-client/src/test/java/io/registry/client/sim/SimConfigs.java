@@ -9,30 +9,40 @@ import io.registry.proto.payload.ConfigRequest.Entry;
 import io.registry.proto.payload.PayloadError;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One server's copy of the cluster's configuration. It may lag, and does not know when it does. */
+/** One server's copy of the cluster's configuration. It may lag, and knows that only if it is told. */
 final class SimConfigs {
 
     /** A publication, or a removal if the text is null. Its place in the log serves as its time. */
     record Change(String dataId, @Nullable String text) {}
 
     private final List<Change> log;
+    private final boolean comparesAll;
     private final Consumer<Entry> onChange;
     private final Map<String, Integer> places = new HashMap<>();
     private int applied;
     private int listenRequests;
 
+    /** Whether it names no stale entry, as a member that knows that it lags. */
+    boolean undecided;
+
+    /** Sees each request before it is answered. It fails if this returns false. */
+    Predicate<ConfigRequest> onRequest = request -> true;
+
     /**
      * Makes a copy that has applied nothing.
      *
      * @param log the changes of the whole cluster
+     * @param comparesAll false for Nacos, which compares only the entries of a request
      */
-    SimConfigs(List<Change> log, Consumer<Entry> onChange) {
+    SimConfigs(List<Change> log, boolean comparesAll, Consumer<Entry> onChange) {
+        this.comparesAll = comparesAll;
         this.log = log;
         this.onChange = onChange;
     }
@@ -50,8 +60,11 @@ final class SimConfigs {
         return listenRequests;
     }
 
-    /** Answers a connection that listens to the given entries. Writes show only after {@link #catchUp}. */
-    OutboundEnvelope answer(ConfigRequest request, Set<Entry> listened) {
+    /** Answers a connection that listens to entries with these MD5s. Writes show only after {@link #catchUp}. */
+    OutboundEnvelope answer(ConfigRequest request, Map<Entry, String> listened) {
+        if (!onRequest.test(request)) {
+            return Answers.refusal(request.answerType(), PayloadError.SERVER_ERROR, "simulated");
+        }
         if (request instanceof ConfigRequest.Query query) {
             String text = text(query.entry());
             int place = places.getOrDefault(query.entry().dataId(), 0);
@@ -72,24 +85,28 @@ final class SimConfigs {
         return ConfigAnswers.done(request.answerType());
     }
 
-    private OutboundEnvelope listen(ConfigRequest.Listen listen, Set<Entry> listened) {
+    private OutboundEnvelope listen(ConfigRequest.Listen listen, Map<Entry, String> listened) {
         if (listen.entries().isEmpty()) {
             throw new IllegalStateException("a listen request without entries");
         }
         listenRequests++;
-        List<Entry> stale = new ArrayList<>();
-        for (ConfigRequest.Known known : listen.entries()) {
-            if (!listen.listen()) {
-                listened.remove(known.entry());
-                continue;
-            }
-            listened.add(known.entry());
-            String text = text(known.entry());
-            if (!(text == null ? "" : ConfigVersion.md5(text)).equals(known.md5())) {
-                stale.add(known.entry());
-            }
+        Map<Entry, String> sent = new LinkedHashMap<>();
+        listen.entries().forEach(known -> sent.put(known.entry(), String.valueOf(known.md5())));
+        if (!listen.listen()) {
+            listened.keySet().removeAll(sent.keySet());
+            return ConfigAnswers.changed(List.of());
         }
-        return ConfigAnswers.changed(stale);
+        listened.putAll(sent);
+        List<Entry> stale = new ArrayList<>();
+        (comparesAll && listen.compareAll() ? listened : sent).forEach((entry, md5) -> {
+            String text = text(entry);
+            if (!(text == null ? "" : ConfigVersion.md5(text)).equals(md5)) {
+                stale.add(entry);
+            }
+        });
+        return undecided
+                ? ConfigAnswers.changed(List.of(), List.of(), listen.compareAll() && !stale.isEmpty())
+                : ConfigAnswers.changed(stale);
     }
 
     private @Nullable String text(Entry entry) {

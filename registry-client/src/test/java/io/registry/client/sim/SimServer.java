@@ -31,7 +31,6 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +75,10 @@ final class SimServer {
         this.registry = registry;
         this.access = access;
         this.host = host;
-        this.configs = new SimConfigs(registry.configLog(), entry -> sessions.forEach(session -> session.show(entry)));
+        this.configs = new SimConfigs(
+                registry.configLog(),
+                registry.make() == SimRegistry.Make.OURS,
+                entry -> sessions.forEach(session -> session.show(entry)));
     }
 
     SimConfigs configs() {
@@ -221,7 +223,7 @@ final class SimServer {
         private final SimChannel channel;
         private final String id;
         private final Set<ServiceKey> subscribed = new TreeSet<>();
-        private final Set<ConfigRequest.Entry> listened = new HashSet<>();
+        private final Map<ConfigRequest.Entry, String> listened = new LinkedHashMap<>();
         private boolean registered;
         private boolean over;
         private int pushed;
@@ -279,7 +281,7 @@ final class SimServer {
 
         /** Tells a listener that an entry has changed. */
         void show(ConfigRequest.Entry entry) {
-            if (listened.contains(entry)) {
+            if (listened.containsKey(entry)) {
                 turn(() -> {}, () -> channel.push(pushes().configChange(Integer.toString(++pushed), entry)));
             }
         }

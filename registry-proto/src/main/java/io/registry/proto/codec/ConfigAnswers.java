@@ -61,14 +61,20 @@ public final class ConfigAnswers {
 
     /** Encodes a listen response with the entries that are stale on the client. */
     public static OutboundEnvelope changed(List<Entry> entries) {
-        return changed(entries, List.of());
+        return changed(entries, List.of(), false);
     }
 
-    /** The same, with the entries that the client may not read. Nacos has no such field, and its clients skip it. */
-    public static OutboundEnvelope changed(List<Entry> entries, List<Entry> denied) {
+    /**
+     * The same, with the entries that the client may not read, and whether a member that may lag has left out others.
+     * Nacos has no such fields, and its clients skip them.
+     */
+    public static OutboundEnvelope changed(List<Entry> entries, List<Entry> denied, boolean undecided) {
         Utf8Json json = Bodies.success(96 + (entries.size() + denied.size()) * 96);
         if (!denied.isEmpty()) {
             entries(json.name("deniedConfigs"), denied);
+        }
+        if (undecided) {
+            json.field("undecided", true);
         }
         entries(json.name("changedConfigs"), entries);
         return OutboundEnvelope.answer("ConfigChangeBatchListenResponse", Bodies.endAnswer(json, true));

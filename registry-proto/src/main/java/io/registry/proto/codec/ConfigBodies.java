@@ -37,7 +37,7 @@ public final class ConfigBodies {
             case "ConfigQueryRequest" -> new ConfigRequest.Query(entry, read.tag);
             case "ConfigPublishRequest" -> new ConfigRequest.Publish(entry, read.content, read.casMd5, read.additions);
             case "ConfigRemoveRequest" -> new ConfigRequest.Remove(entry, read.tag);
-            case "ConfigBatchListenRequest" -> new ConfigRequest.Listen(read.listen, read.known);
+            case "ConfigBatchListenRequest" -> new ConfigRequest.Listen(read.listen, read.known, read.compareAll);
 
             default -> throw new UnknownTypeException(type);
         };
@@ -56,6 +56,7 @@ public final class ConfigBodies {
         private String casMd5 = "";
         private Map<String, String> additions = Map.of();
         private boolean listen = true;
+        private boolean compareAll;
         private List<Known> known = List.of();
 
         Read(BodyParser body) throws MalformedBodyException {
@@ -73,6 +74,7 @@ public final class ConfigBodies {
                     case "casMd5" -> casMd5 = body.string();
                     case "additionMap" -> additions = body.strings();
                     case "listen" -> listen = body.bool();
+                    case "compareAll" -> compareAll = body.bool();
                     case "configListenContexts" -> known = known(body);
                     default -> body.skip();
                 }

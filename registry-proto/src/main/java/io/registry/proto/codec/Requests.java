@@ -67,6 +67,9 @@ public final class Requests {
             return "ConfigPublishRequest";
         }
         if (request instanceof ConfigRequest.Listen listen) {
+            if (listen.compareAll()) {
+                json.field("compareAll", true);
+            }
             json.field("listen", listen.listen()).name("configListenContexts").beginArray();
             for (ConfigRequest.Known each : listen.entries()) {
                 write(json.beginObject(), each.entry(), "")

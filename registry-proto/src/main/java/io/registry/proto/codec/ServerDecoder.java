@@ -66,7 +66,10 @@ public final class ServerDecoder {
     public static ServerAnswer.StaleConfigs staleConfigs(Envelope envelope) throws MalformedBodyException {
         Properties read = read(envelope);
         return new ServerAnswer.StaleConfigs(
-                read.ack(envelope.type()), List.copyOf(read.changedConfigs), List.copyOf(read.deniedConfigs));
+                read.ack(envelope.type()),
+                List.copyOf(read.changedConfigs),
+                List.copyOf(read.deniedConfigs),
+                read.undecided);
     }
 
     /** Decodes a push; returns null for an unknown type. */
@@ -249,6 +252,7 @@ public final class ServerDecoder {
         private long lastModified;
         private List<ConfigRequest.Entry> changedConfigs = List.of();
         private List<ConfigRequest.Entry> deniedConfigs = List.of();
+        private boolean undecided;
 
         static Properties of(BodyParser body) throws MalformedBodyException {
             Properties properties = new Properties();
@@ -311,6 +315,7 @@ public final class ServerDecoder {
                 case "lastModified" -> lastModified = body.longInteger();
                 case "changedConfigs" -> changedConfigs = configEntries(body);
                 case "deniedConfigs" -> deniedConfigs = configEntries(body);
+                case "undecided" -> undecided = body.bool();
                 default -> body.skip();
             }
         }

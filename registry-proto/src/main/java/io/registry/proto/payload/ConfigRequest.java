@@ -59,8 +59,12 @@ public sealed interface ConfigRequest extends ClientRequest {
         }
     }
 
-    /** Adds listeners if {@code listen} is true, otherwise removes them. */
-    record Listen(boolean listen, List<Known> entries) implements ConfigRequest {
+    /**
+     * Adds listeners if {@code listen} is true, otherwise removes them.
+     *
+     * @param compareAll whether the response is to cover the connection's other listeners too
+     */
+    record Listen(boolean listen, List<Known> entries, boolean compareAll) implements ConfigRequest {
         @Override
         public String answerType() {
             return "ConfigChangeBatchListenResponse";

@@ -65,7 +65,8 @@ public sealed interface ServerAnswer {
      *
      * @param entries those whose MD5 differs from the client's
      * @param denied those that the client may not read; Nacos names none
+     * @param undecided whether further entries differ, which a member that may lag does not name
      */
-    record StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries, List<ConfigRequest.Entry> denied)
+    record StaleConfigs(Ack ack, List<ConfigRequest.Entry> entries, List<ConfigRequest.Entry> denied, boolean undecided)
             implements ServerAnswer {}
 }

@@ -20,6 +20,8 @@
  *   <li>{@link ServerPush.ListWithheld}, with the ability {@code notifyListWithheld}, says that a list has outgrown the
  *       client's limit.
  *   <li>In the response to a listener, {@code deniedConfigs} lists the entries that were skipped for lack of permission.
+ *   <li>With {@code compareAll}, a listen request compares all listeners of its connection with one state. Its response
+ *       has {@code undecided} if the member may lag, and has left out entries that differ.
  * </ul>
  *
  * <p>A deregistration that names no address of a batch, and every one from {@code Registry-Java-Client}, removes the

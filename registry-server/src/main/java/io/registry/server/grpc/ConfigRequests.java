@@ -189,7 +189,8 @@ public final class ConfigRequests {
         // Listen first and compare afterwards, so no change is missed in between.
         return listeners
                 .listen(caller.client(), all)
-                .thenApply(begun -> ConfigAnswers.changed(stale(caller, claims, admitted), denied));
+                .thenApply(begun -> compare(
+                        caller, claims, listen.compareAll() ? copies(caller) : admitted, denied, listen.compareAll()));
     }
 
     /** A listener outlasts its request, so {@link RightsWatch} must know whose it is. */
@@ -200,13 +201,24 @@ public final class ConfigRequests {
         return decision.allowed();
     }
 
-    private List<Entry> stale(Caller caller, GrayClient claims, List<Map.Entry<Named, Known>> entries) {
+    private List<Map.Entry<Named, Known>> copies(Caller caller) {
+        List<Map.Entry<Named, Known>> copies = new ArrayList<>();
+        for (Map.Entry<Named, String> each : listeners.copies(caller.client())) {
+            Named named = each.getKey();
+            Entry entry = new Entry(named.key().dataId(), named.key().group(), named.tenant());
+            copies.add(Map.entry(named, new Known(entry, each.getValue())));
+        }
+        return copies;
+    }
+
+    private OutboundEnvelope compare(
+            Caller caller, GrayClient claims, List<Map.Entry<Named, Known>> entries, List<Entry> denied, boolean all) {
+        var comparison = configuration.comparison(claims);
         List<Entry> stale = new ArrayList<>();
         List<ConfigKey> undecided = new ArrayList<>();
         for (Map.Entry<Named, Known> each : entries) {
             ConfigKey key = each.getKey().key();
-            ConfigOperator.Copy copy =
-                    configuration.compare(key, claims, each.getValue().md5());
+            ConfigOperator.Copy copy = comparison.apply(key, each.getValue().md5());
             if (copy == ConfigOperator.Copy.STALE) {
                 stale.add(each.getValue().entry());
             } else if (copy == ConfigOperator.Copy.UNDECIDED) {
@@ -216,7 +228,7 @@ public final class ConfigRequests {
         if (!undecided.isEmpty()) {
             listeners.notifyWhen(configuration::isComplete, caller.client(), undecided);
         }
-        return stale;
+        return ConfigAnswers.changed(stale, denied, all && !undecided.isEmpty());
     }
 
     CompletionStage<OutboundEnvelope> fuzzyWatch(Caller caller, ConfigRequest.Watch watch) {

@@ -59,7 +59,7 @@ final class SampleRequests {
                     "tag":"","encryptedDataKey":""}"""),
             Map.entry(
                     "ConfigBatchListenRequest",
-                    "\"listen\":true,\"configListenContexts\":[{" + ENTRY
+                    "\"listen\":true,\"compareAll\":true,\"configListenContexts\":[{" + ENTRY
                             + "\"md5\":\"\",\"outcome\":\"\",\"reason\":\"\"}]")));
 
     /** Declared as optional, because they have a second name or only some uses of a route need them. */

@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
 import io.registry.server.core.persistent.PersistentLog;
+import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -309,13 +311,24 @@ public final class ConfigOperator {
     }
 
     public Copy compare(ConfigKey key, GrayClient client, @Nullable String md5) {
-        ConfigEntry entry = picked(key, client);
+        return compare(store.state(), key, client, md5);
+    }
+
+    /** Returns what compares a client's copies with one state, so that no change set falls between two of them. */
+    public BiFunction<ConfigKey, @Nullable String, Copy> comparison(GrayClient client) {
+        PersistentState state = store.state();
+        return (key, md5) -> compare(state, key, client, md5);
+    }
+
+    private Copy compare(PersistentState state, ConfigKey key, GrayClient client, @Nullable String md5) {
+        ConfigTexts.Served served = state.texts(key).pick(client);
+        ConfigEntry entry = served == null ? null : served.entry();
         if ((entry == null ? "" : entry.md5()).equals(md5)
                 || entry != null && encryption.md5(key, entry).equals(md5)) {
             return Copy.CURRENT;
         }
         boolean hasNone = md5 == null || md5.isEmpty();
-        if (entry == null && !hasNone && isComplete() && isLost(key)) {
+        if (entry == null && !hasNone && isComplete() && state.isLost(key)) {
             return Copy.LOST;
         }
         // A member that has not caught up may have stale text, which only helps a client that has none.

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * content and listens again. A client that misses every notification catches up with its next listen request, some
  * minutes later.
  *
- * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read}, {@link #holdsLostText} and the methods that
- * return a stage.
+ * <p><b>Threading</b>: on the loop, except {@link #notifyWhen}, {@link #read}, {@link #holdsLostText},
+ * {@link #copies} and the methods that return a stage.
  */
 public final class ConfigListeners implements Consumer<RegistryEvent> {
 
@@ -344,6 +344,16 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     public Set<ConfigKey> entries(ClientId client) {
         Subscribed subscribed = clients.get(client);
         return subscribed == null ? Set.of() : Set.copyOf(subscribed.entries.keySet());
+    }
+
+    /** Returns the MD5 with which a client has last listened to each of its entries. */
+    public List<Map.Entry<Named, String>> copies(ClientId client) {
+        Subscribed subscribed = clients.get(client);
+        return subscribed == null
+                ? List.of()
+                : subscribed.entries.values().stream()
+                        .map(listener -> Map.entry(listener.named, listener.view.md5()))
+                        .toList();
     }
 
     public List<FuzzyPattern> patterns(ClientId client) {

@@ -51,6 +51,18 @@ class ConfigClientProtocolTest {
         }
     }
 
+    @Test
+    void aListenRequestComparesTheOtherListenersOfItsConnectionOnlyIfItAsksForThat() {
+        client.listen("", "a", "b");
+        client.publish("b", "x");
+        List<Map<String, String>> onlyA = List.of(Map.of("dataId", "a", "group", group, "tenant", "", "md5", ""));
+
+        for (boolean all : List.of(false, true)) {
+            var response = client.ask("ConfigBatchListenRequest", "", "configListenContexts", onlyA, "compareAll", all);
+            assertThat(response.body().findValuesAsString("dataId")).isEqualTo(all ? List.of("b") : List.of());
+        }
+    }
+
     /** The Go SDK sends empty tags with every publication that names none. */
     @Test
     void descriptionAndTagsStayUnlessOthersAreNamed() {
