@@ -107,6 +107,15 @@ public record RefreshFailure(Reason reason, String detail, boolean passing, Stri
                 Reason.REJECTED, type.getName() + names + messages, passing, type.getSimpleName() + names);
     }
 
+    /** Returns the failure of a text that has changed together with an entry which the application cannot take. */
+    public static RefreshFailure togetherWith(ImportLocation entry, Reason reason) {
+        return new RefreshFailure(
+                Reason.REJECTED,
+                "it has changed together with " + entry.name() + ", which is " + reason.label(),
+                false,
+                reason.label() + " entry=" + entry.group() + "/" + entry.dataId());
+    }
+
     /** Returns the failure as the registry is told it. */
     public ConfigOutcome outcome() {
         return ConfigOutcome.rejected(reason == Reason.REJECTED ? names : (reason.label() + " " + names).strip());

@@ -58,10 +58,18 @@ public record EntryText(@Nullable Config config, List<Document> documents) {
         return config == null;
     }
 
-    /** Whether both are absent, or have the same text and type. */
+    boolean isFromDisk() {
+        return config != null && config.fromDisk();
+    }
+
     boolean isSameAs(EntryText other) {
-        return config == null || other.config == null
-                ? isAbsent() && other.isAbsent()
-                : config.md5().equals(other.config.md5()) && config.type().equals(other.config.type());
+        return is(other.config);
+    }
+
+    /** Whether both are absent, or have the same text and type. */
+    boolean is(@Nullable Config other) {
+        return config == null || other == null
+                ? config == null && other == null
+                : config.md5().equals(other.md5()) && config.type().equals(other.type());
     }
 }

@@ -1,10 +1,12 @@
 package io.registry.spring.internal.config;
 
 import io.registry.spring.internal.config.ImportedEntry.Source;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
@@ -63,6 +65,7 @@ final class Environments {
     }
 
     private static void replace(MutablePropertySources live, List<PropertySource<?>> from, List<PropertySource<?>> to) {
+        List<String> previews = preview(live, to);
         PropertySource<?> below = null;
         for (int index = to.size() - 1; index >= 0; index--) {
             PropertySource<?> source = to.get(index);
@@ -79,6 +82,29 @@ final class Environments {
             below = source;
         }
         from.stream().filter(source -> !to.contains(source)).forEach(source -> live.remove(source.getName()));
+        previews.forEach(live::remove);
+    }
+
+    /**
+     * Sources change one at a time, so a key that moves to a later one would be missing for a moment. This first puts
+     * each of several new documents above its place under another name, and returns these names.
+     */
+    private static List<String> preview(MutablePropertySources live, List<PropertySource<?>> to) {
+        List<PropertySource<?>> documents = to.stream()
+                .filter(source -> Source.isDocument(source) && !has(live, source))
+                .toList();
+        List<String> names = new ArrayList<>();
+        for (PropertySource<?> document : documents.size() > 1 ? documents : List.<PropertySource<?>>of()) {
+            CompositePropertySource preview = new CompositePropertySource("next " + document.getName());
+            preview.addPropertySource(document);
+            to.subList(to.indexOf(document), to.size()).stream()
+                    .map(PropertySource::getName)
+                    .filter(live::contains)
+                    .findFirst()
+                    .ifPresentOrElse(place -> live.addBefore(place, preview), () -> live.addLast(preview));
+            names.add(preview.getName());
+        }
+        return names;
     }
 
     private static boolean has(MutablePropertySources live, PropertySource<?> source) {

@@ -98,6 +98,12 @@ final class ImportChange {
     private Optional<RefreshFailure> apply(Set<ImportedEntry> changed, Collection<ImportedEntry.State> old) {
         List<PropertySource<?>> before = sources.current();
         List<PropertySource<?>> after = sources.compute(before, changed);
+        // Only now is it known whether the other texts still require a deleted entry.
+        for (ImportedEntry entry : changed) {
+            if (entry.text().isAbsent() && entry.state().required()) {
+                return Optional.of(RefreshFailure.togetherWith(entry.location(), RefreshFailure.Reason.DELETED));
+            }
+        }
         if (old.stream()
                 .flatMap(state -> state.sources().stream())
                 .anyMatch(document -> ImportSources.unwraps(document, before, after))) {

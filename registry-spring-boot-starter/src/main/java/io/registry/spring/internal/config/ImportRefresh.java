@@ -14,10 +14,12 @@ import io.registry.spring.internal.refresh.LogLevels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -37,7 +39,8 @@ import org.springframework.context.event.ContextRefreshedEvent;
 /**
  * Follows the imported entries from the end of a context's start until it closes. It keeps the registry's state of each
  * entry beside the application's, and brings the two together whenever anything has happened. A subscription begins
- * with the current state, so a change since the import is not missed.
+ * with the current state, so a change since the import is not missed. Entries that the client delivers together are
+ * taken or rejected together, also after further changes of some of them.
  *
  * <p>A rejected text is tried again after 1 s, and then at growing intervals up to a minute. There are no such timed
  * attempts if a value cannot be bound, a listener has thrown, or a late failure is an {@code IllegalArgumentException}.
@@ -68,6 +71,10 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
     private final ReentrantLock changing = new ReentrantLock();
 
     private final Map<ImportedEntry, Follower> followers = new LinkedHashMap<>();
+    /** The followers to which the running delivery has brought a change. */
+    private final List<Follower> delivered = new ArrayList<>();
+
+    private final Runnable afterDelivery = this::afterDelivery;
     private @Nullable Future<?> retry;
     private long retrySeconds = RETRY_MIN_SECONDS;
     private volatile boolean started;
@@ -90,10 +97,20 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         imports.checkSettings(context.getEnvironment());
         if (imports.isEnabled()) {
             ImportRefresh refresh = new ImportRefresh(imports, files, levels, context);
+            refresh.catchUp();
             context.addApplicationListener(refresh);
             context.getBeanFactory().registerSingleton(STATUS_BEAN, refresh.status);
         } else {
             log.info("importing nothing from the registry, since registry.client.enabled is false");
+        }
+    }
+
+    /** Keeps the beans from being created with half of a change set. */
+    private void catchUp() {
+        Map<ImportedEntry, EntryText> texts = imports.changedMeanwhile();
+        if (!texts.isEmpty()) {
+            change.attempt(texts)
+                    .ifPresent(failure -> log.debug("starting with the texts as they were first read: {}", failure));
         }
     }
 
@@ -162,6 +179,21 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         }
     }
 
+    /** Joins what has arrived to all that it was rejected with, and tries it. */
+    private void afterDelivery() {
+        Set<Object> joined = new HashSet<>();
+        delivered.stream().filter(each -> each.wasBehind).forEach(each -> joined.add(each.changeSet));
+        Object changeSet = new Object();
+        for (Follower each : followers.values()) {
+            if (delivered.contains(each) || joined.contains(each.changeSet)) {
+                each.changeSet = changeSet;
+                each.rejection = null;
+            }
+        }
+        delivered.clear();
+        reconcile();
+    }
+
     private void reconcile() {
         reconcile(false);
     }
@@ -192,19 +224,46 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         }
     }
 
-    /** Texts may depend on each other, so this tries all together, then all but one, and only then each alone. */
+    /** Change sets may depend on each other, so this tries all together, then all but one, and only then each alone. */
     private boolean applySome() {
-        List<Follower> waiting = waiting();
+        if (followers.values().stream().anyMatch(each -> each.starting)) {
+            return false;
+        }
+        List<List<Follower>> sets = changeSets();
         List<List<Follower>> choices = new ArrayList<>();
-        if (waiting.size() > 1) {
-            choices.add(waiting);
+        if (sets.size() > 1) {
+            choices.add(sets.stream().flatMap(List::stream).toList());
         }
-        if (waiting.size() > 2) {
-            waiting.forEach(out ->
-                    choices.add(waiting.stream().filter(each -> each != out).toList()));
+        if (sets.size() > 2) {
+            sets.forEach(out -> choices.add(sets.stream()
+                    .flatMap(List::stream)
+                    .filter(each -> !out.contains(each))
+                    .toList()));
         }
-        waiting.forEach(each -> choices.add(List.of(each)));
+        choices.addAll(sets);
         return choices.stream().anyMatch(choice -> !thread.isShutdown() && apply(choice));
+    }
+
+    /** Returns the change sets that are worth an attempt, and rejects those with a malformed text. */
+    private List<List<Follower>> changeSets() {
+        Map<Object, List<Follower>> behind = new LinkedHashMap<>();
+        followers.values().stream()
+                .filter(Follower::isBehind)
+                .forEach(each -> behind.computeIfAbsent(each.changeSet, any -> new ArrayList<>())
+                        .add(each));
+        List<List<Follower>> sets = new ArrayList<>();
+        for (List<Follower> set : behind.values()) {
+            Optional<RefreshFailure> failure = set.stream()
+                    .filter(each -> each.malformed != null)
+                    .findFirst()
+                    .map(bad -> RefreshFailure.togetherWith(bad.entry.location(), RefreshFailure.Reason.MALFORMED));
+            if (failure.isPresent()) {
+                set.forEach(each -> each.rejection = failure.get());
+            } else if (set.stream().anyMatch(Follower::isWaiting)) {
+                sets.add(set);
+            }
+        }
+        return sets;
     }
 
     private List<Follower> waiting() {
@@ -222,7 +281,6 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             return false;
         }
         for (ImportedEntry entry : imports.entries()) {
-            Config config = entry.text().config();
             if (!sources.isImported(entry)) {
                 continue;
             }
@@ -231,7 +289,7 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             } else if (texts.containsKey(entry)) {
                 log.info("{} has changed", entry);
                 // A copy that the start has passed over may be the one that failed an earlier start.
-                if (config != null && !config.fromDisk()) {
+                if (!entry.text().isFromDisk()) {
                     markGood(entry);
                 }
             }
@@ -316,6 +374,15 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         private @Nullable RefreshFailure reported;
         private boolean ended;
 
+        /** Shared by the followers whose states have arrived together. */
+        private Object changeSet = new Object();
+
+        /** Whether the application lacked the state before the last one. */
+        private boolean wasBehind;
+
+        /** Whether the first state is still to come, which may belong to a change set. */
+        private boolean starting = true;
+
         Follower(ImportedEntry entry) {
             this.entry = entry;
             this.wanted = entry.text();
@@ -339,8 +406,13 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
             } else {
                 denial = null;
             }
-            reportHold();
-            updateStatus();
+            if (failure != null && starting) {
+                starting = false;
+                reconcile();
+            } else {
+                reportHold();
+                updateStatus();
+            }
         }
 
         void end() {
@@ -350,8 +422,13 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                     .unsubscribe(entry.location().dataId(), entry.location().group(), this);
         }
 
+        /** Whether the application lacks the registry's state. */
+        boolean isBehind() {
+            return (malformed != null || !wanted.isSameAs(entry.text())) && sources.isImported(entry);
+        }
+
         boolean isWaiting() {
-            return malformed == null && !isDeleted() && !wanted.isSameAs(entry.text()) && sources.isImported(entry);
+            return malformed == null && !isDeleted() && isBehind();
         }
 
         boolean mayPass() {
@@ -425,10 +502,18 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
         }
 
         @Override
+        public Runnable afterChanges() {
+            return afterDelivery;
+        }
+
+        @Override
         public void onChange(Optional<Config> now) {
             if (ended) {
                 return;
             }
+            starting = false;
+            wasBehind = isBehind();
+            delivered.add(this);
             received = now;
             try {
                 wanted = imports.parser().parse(entry.location(), now);
@@ -437,10 +522,8 @@ public final class ImportRefresh implements ApplicationListener<ApplicationEvent
                 malformed = new RefreshFailure(
                         RefreshFailure.Reason.MALFORMED, String.valueOf(e.getMessage()), false, e.position());
             }
-            rejection = null;
             reported = null;
             retrySeconds = RETRY_MIN_SECONDS;
-            reconcile();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.registry.client.ConfigFactory;
 import io.registry.spring.internal.ImportLocation;
 import io.registry.spring.internal.MalformedEntryException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,8 @@ public final class Imports implements AutoCloseable {
 
     private static final String DISABLED = "no registry, since registry.client.enabled is false";
     private static final Duration READ_AGAIN = Duration.ofMillis(200);
+    /** How often a start looks for changes, which a steady writer would never let end. */
+    private static final int PASSES_MAX = 10;
     /** The client's properties that decide whom it talks to, how safely, and as whom. */
     private static final Pattern DECISIVE =
             Pattern.compile("(?i)server|endpoint|contextPath|port-?offset|namespace|username|password|tls");
@@ -170,6 +173,52 @@ public final class Imports implements AutoCloseable {
                 LockSupport.parkNanos(READ_AGAIN.toNanos());
             }
         }
+    }
+
+    /**
+     * Returns the texts that have changed since they were read, if they belong to one state of the registry. Entries are
+     * read one by one, so a change set may have fallen between two of them. None has if a further pass finds no change.
+     */
+    Map<ImportedEntry, EntryText> changedMeanwhile() {
+        Map<ImportedEntry, EntryText> changed = new HashMap<>();
+        if (entries.size() < 2
+                || impatient
+                || entries().stream().anyMatch(entry -> entry.text().isFromDisk())) {
+            return changed;
+        }
+        try {
+            for (int pass = 0; pass < PASSES_MAX; pass++) {
+                boolean same = true;
+                for (ImportedEntry entry : entries()) {
+                    same &= readAgain(entry, changed);
+                }
+                if (same) {
+                    return changed;
+                }
+            }
+        } catch (RegistryException | MalformedEntryException e) {
+            log.debug("starting with the texts as they were first read: {}", e.getMessage());
+        }
+        return Map.of();
+    }
+
+    /** Returns whether an entry is as it was last read. One that may not be read stays as it is. */
+    private boolean readAgain(ImportedEntry entry, Map<ImportedEntry, EntryText> changed) {
+        Optional<Config> now;
+        try {
+            now = service()
+                    .getConfig(entry.location().dataId(), entry.location().group());
+        } catch (RegistryException e) {
+            if (e.isRetryable()) {
+                throw e;
+            }
+            return true;
+        }
+        if (changed.getOrDefault(entry, entry.text()).is(now.orElse(null))) {
+            return true;
+        }
+        changed.put(entry, parser.parse(entry.location(), now));
+        return false;
     }
 
     /** Another application may have marked a text as good that this one cannot parse. */

@@ -1,0 +1,206 @@
+package io.registry.spring;
+
+import static io.registry.spring.Applications.await;
+import static io.registry.spring.SharedRegistry.SERVER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.registry.api.ConfigService;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.http.MediaType;
+import org.springframework.util.DigestUtils;
+import org.springframework.web.client.HttpClientErrorException;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** An application takes all entries of a change set in one refresh, or none of them. */
+@Tag("spring")
+class ChangeSetIT extends WithImports {
+
+    private static final String A = "a.properties";
+    private static final String B = "b.properties";
+    private static final String IMPORTS = "registry:" + A + ",registry:" + B;
+    private static final String FLAGS = "shop.limit=7\nsize=7\n";
+
+    private final RestClient http = RestClient.create();
+    private final Map<String, String> md5s = new HashMap<>();
+    private String server = SERVER.serverAddr();
+
+    /** Changes both entries as one. An empty text deletes its entry. */
+    private void commit(String textOfA, String textOfB) {
+        Map<String, String> texts = Map.of(A, textOfA, B, textOfB);
+        List<Map<String, Object>> entries = new ArrayList<>();
+        texts.forEach((dataId, text) -> {
+            Map<String, Object> entry = new HashMap<>(Map.of(
+                    "groupName", "DEFAULT_GROUP", "dataId", dataId, "expectedMd5", md5s.getOrDefault(dataId, "")));
+            entry.putAll(text.isEmpty() ? Map.of("delete", true) : Map.of("content", text));
+            entries.add(entry);
+        });
+        await("committed", () -> {
+            try {
+                http.post()
+                        .uri("http://" + server + "/nacos/v3/admin/cs/config/changes?namespaceId=" + namespace)
+                        .contentType(MediaType.APPLICATION_JSON)
+                        .body(JsonMapper.shared().writeValueAsString(Map.of("entries", entries)))
+                        .retrieve()
+                        .toBodilessEntity();
+                return true;
+            } catch (HttpClientErrorException.Conflict e) {
+                // An earlier attempt, whose answer was lost, has made the change.
+                return true;
+            } catch (HttpClientErrorException e) {
+                throw e;
+            } catch (RestClientException e) {
+                return false;
+            }
+        });
+        texts.forEach((dataId, text) ->
+                md5s.put(dataId, text.isEmpty() ? "" : DigestUtils.md5DigestAsHex(text.getBytes(UTF_8))));
+    }
+
+    private void awaitListeners(String ofA, String ofB) {
+        Map.of(A, ofA, B, ofB)
+                .forEach((dataId, json) -> await(
+                        dataId + " has " + json,
+                        () -> String.valueOf(http.get()
+                                        .uri("http://" + server
+                                                + "/nacos/v3/admin/cs/config/listeners?states=true&dataId=" + dataId
+                                                + "&groupName=DEFAULT_GROUP&namespaceId=" + namespace)
+                                        .retrieve()
+                                        .body(String.class))
+                                .contains(json)));
+    }
+
+    private static List<Set<String>> changes(App app) {
+        return app.context().getBean(Application.class).changes;
+    }
+
+    @Test
+    void aSetIsRejectedForEachEntryUntilItIsUndoneOrMended() {
+        String applied = "\"state\":\"applied\"";
+        commit("shop.limit=1", "size=1");
+        App app = start(IMPORTS);
+        awaitListeners(applied, applied);
+
+        commit("shop.limit=many", "size=2");
+        awaitListeners("property=shop.limit", "property=shop.limit");
+        commit("shop.limit=1", "size=1");
+        awaitListeners(applied, applied);
+
+        commit("shop.limit=\\u12", "size=3");
+        awaitListeners("\"reason\":\"malformed", "malformed entry=DEFAULT_GROUP/" + A);
+        commit("shop.limit=\\u12", "size=4");
+        commit("", "size=5");
+        awaitListeners("\"reason\":\"deleted\"", "deleted entry=DEFAULT_GROUP/" + A);
+        assertThat(changes(app)).isEmpty();
+        assertThat(List.of(app.shop().limit, app.size())).containsExactly(1, 1);
+
+        commit("shop.limit=5", "size=5");
+        awaitListeners(applied, applied);
+        assertThat(changes(app)).containsExactly(Set.of("shop.limit", "size"));
+        assertThat(app.heldBack()).isEqualTo("nothing");
+    }
+
+    @Test
+    void aSetMayDeleteAnEntryTogetherWithItsImport() {
+        commit("spring.config.import=registry:" + B, FLAGS);
+        App app = start("registry:" + A);
+
+        commit(FLAGS + "moved=true", "");
+
+        app.awaitValue("moved", "true");
+        assertThat(List.of(app.shop().limit, app.size())).containsExactly(7, 7);
+    }
+
+    @Test
+    void aSetDuringTheStartIsNotSeenInPart() {
+        commit(FLAGS, "round=0");
+        List<String> beforeBeans = new ArrayList<>();
+        ApplicationListener<ApplicationPreparedEvent> prepared = new ApplicationListener<>() {
+            @Override
+            public void onApplicationEvent(ApplicationPreparedEvent event) {
+                beforeBeans.add(event.getApplicationContext().getEnvironment().getProperty("round", "unset"));
+                commit(FLAGS + "round=2", "other=2");
+            }
+        };
+
+        App app = start(
+                application -> {
+                    application.addInitializers(context -> commit("other=1", FLAGS + "round=1"));
+                    application.addListeners(prepared);
+                },
+                IMPORTS);
+
+        await("refreshed", () -> !changes(app).isEmpty());
+        assertThat(beforeBeans).containsExactly("1");
+        assertThat(changes(app)).containsExactly(Set.of("round", "other"));
+    }
+
+    @Test
+    @Tag("long")
+    void flagsThatMoveBetweenEntriesAreNeverMissingAlsoWhenTheLeaderDies() throws IOException {
+        ScheduledExecutorService caller = new ScheduledThreadPoolExecutor(1);
+        try (ThreeMembers cluster = new ThreeMembers()) {
+            cluster.start(directory);
+            String leader = cluster.leader();
+            server = leader;
+            move(0);
+            // One application loses its member, and the others see an election.
+            List<App> apps = new ArrayList<>();
+            await("an application on the leader", () -> {
+                apps.add(start(
+                        IMPORTS,
+                        "registry.client.server-addr=" + String.join(",", cluster.addresses()),
+                        "registry.client.cache.directory=" + directory.resolve("cache" + apps.size())));
+                return serverOf(apps.get(apps.size() - 1)).contains(leader.substring(0, leader.indexOf(':')));
+            });
+            Set<String> seen = ConcurrentHashMap.newKeySet();
+            Runnable look =
+                    () -> apps.forEach(app -> seen.add(app.get("size") + " " + app.shop().limit + " " + app.size()));
+            var looking = caller.scheduleWithFixedDelay(look, 0, 200, TimeUnit.MICROSECONDS);
+
+            for (int round = 1; round <= 100; round++) {
+                move(round);
+                if (round == 50) {
+                    cluster.kill(leader);
+                    server = cluster.addresses().get(0);
+                }
+                // Every fourth set is followed by the next at once.
+                if (round % 4 != 1) {
+                    String number = Integer.toString(round);
+                    apps.forEach(app -> app.awaitValue("b", number));
+                }
+            }
+
+            assertThat(looking.isDone()).as("a call has failed").isFalse();
+            assertThat(seen).containsExactly("7 7 7");
+            for (App app : apps) {
+                assertThat(changes(app)).hasSizeGreaterThan(70).containsOnly(Set.of("a", "b"));
+            }
+        } finally {
+            caller.shutdownNow();
+        }
+    }
+
+    private void move(int round) {
+        commit((round % 2 == 0 ? FLAGS : "") + "a=" + round, (round % 2 == 0 ? "" : FLAGS) + "b=" + round);
+    }
+
+    private static String serverOf(App app) {
+        return app.context().getBean(ConfigService.class).status().server();
+    }
+}
