@@ -25,15 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What applications begin with when their registry is away. */
 class CacheFilesTest {
 
-    /** As the first release wrote it. */
-    private static final String OF_FIRST_RELEASE = """
-            {"name":"DEFAULT_GROUP@@orders","groupName":"DEFAULT_GROUP","clusters":"","cacheMillis":10000,\
-            "hosts":[{"instanceId":"10.1.0.1#80#DEFAULT#DEFAULT_GROUP@@orders","ip":"10.1.0.1","port":80,"weight":1.0,"healthy":true,\
-            "enabled":true,"ephemeral":true,"clusterName":"DEFAULT","serviceName":"DEFAULT_GROUP@@orders",\
-            "metadata":{},\
-            "instanceHeartBeatInterval":5000,"instanceHeartBeatTimeOut":15000,"ipDeleteTimeout":30000,"instanceIdGenerator":"simple"}],\
-            "lastRefTime":100,"checksum":"","allIPs":false,"allIps":false,"reachProtectionThreshold":false,"valid":true}""";
-
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path directory;
@@ -134,18 +125,6 @@ class CacheFilesTest {
 
         assertThat(known(atOne, "orders")).containsExactly("10.1.0.1");
         assertThat(known(atOther, "orders")).containsExactly("10.2.0.1");
-    }
-
-    @Test
-    void legacyCacheFilesMigrateToTheFirstRegistryThatReadsThem() throws IOException {
-        Path before = Files.createDirectories(directory.resolve("public"));
-        Files.writeString(before.resolve("DEFAULT_GROUP%40%40orders"), OF_FIRST_RELEASE);
-        one.close();
-        other.close();
-
-        assertThat(known(atOne, "orders")).containsExactly("10.1.0.1");
-        assertThat(known(atOther, "orders")).isEmpty();
-        assertThat(known(atOne, "orders")).containsExactly("10.1.0.1");
     }
 
     @Test

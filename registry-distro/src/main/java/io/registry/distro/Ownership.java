@@ -273,8 +273,7 @@ final class Ownership<K, D> {
             unhealthyMillis = Math.max(0, lifetimeMillis(record) - healthyMillis);
             long leftMillis = deadlineMillis - node.nowMillis();
             if ((reason == Reason.RESTORED || reason == Reason.REPORTED_BY_PEER) && leftMillis <= unhealthyMillis) {
-                // A stored snapshot may give these deadlines without regard to the lifetime, so they do not tell the
-                // age.
+                // A stored snapshot may ignore the lifetime in these deadlines, so they do not tell the age.
                 unhealthyMillis = Math.max(0, leftMillis - healthyMillis);
             }
         }

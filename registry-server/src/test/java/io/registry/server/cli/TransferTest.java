@@ -771,7 +771,7 @@ class TransferTest {
             throws IOException {
         String namespace = there.newNamespace();
         List.of("equal", "stale").forEach(name -> there.publish(namespace, name, "first"));
-        try (Stub older = new Stub(exchange -> {
+        try (Stub failing = new Stub(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith(MARKS)
                     && exchange.getRequestMethod().equals(method)) {
                 RecordedNacos.send(exchange, status, "no leader");
@@ -779,7 +779,7 @@ class TransferTest {
                 Stub.forward(exchange, here, body -> body);
             }
         })) {
-            assertThat(importing(there.address(), older.address(), namespace, "")
+            assertThat(importing(there.address(), failing.address(), namespace, "")
                             .ends(0))
                     .contains("note: marks are not stored", reason);
         }
