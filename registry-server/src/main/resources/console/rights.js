@@ -54,9 +54,21 @@ export function may(action, area, {namespaceId, groupName, serviceName, dataId} 
 /** The parameter that narrows a call about all services to those that the user may read. */
 export const onlyVisible = () => (may('discover', 'services') ? {} : {visible: true});
 
-/** Whether the user may see anything in a namespace, or in any. @param {Area} area @param {string} [namespaceId] */
-const seesAny = (area, namespaceId) =>
-  held('discover', area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
+/**
+ * Whether the user may do this with anything in a namespace, or in any.
+ * @param {'discover' | 'operate'} action @param {Area} area @param {string} [namespaceId]
+ */
+export const mayAny = (action, area, namespaceId) =>
+  held(action, area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
+
+/** @param {Area} area @param {string} [namespaceId] */
+const seesAny = (area, namespaceId) => mayAny('discover', area, namespaceId);
+
+/** Whether the user may change every entry that it may read in a namespace. @param {string} namespaceId */
+export const changesAllShown = namespaceId =>
+  held('discover', 'configuration')
+    .filter(grant => fits(grant.namespaceId, namespaceId))
+    .every(({groupName, name}) => may('operate', 'configuration', {namespaceId, groupName, dataId: name}));
 
 /** Whether the screen behind a link has anything to show to the user. @param {string} target */
 export function mayOpen(target) {
@@ -81,6 +93,9 @@ export function mayOpen(target) {
     case 'mirror':
       return may('discover', 'services', {namespaceId});
     case 'configuration':
+    case 'deleted':
+    case 'import':
+    case 'compare':
       return seesAny('configuration', one);
     case 'entry':
     case 'edit':
@@ -88,10 +103,7 @@ export function mayOpen(target) {
       return dataId
         ? may('discover', 'configuration', {namespaceId: one, groupName, dataId})
         : seesAny('configuration', one);
-    case 'deleted':
     case 'rewind':
-    case 'import':
-    case 'compare':
       return may('discover', 'configuration', {namespaceId: one});
     default:
       return true;

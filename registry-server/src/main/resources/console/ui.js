@@ -171,7 +171,9 @@ export function permission(action, {namespaceId = '*', groupName = '*', serviceN
 export function failed(failure, need) {
   /** @type {unknown} */
   let text = failure.message;
-  if (lacksPermission(failure)) text = t('lacks', session.user?.username ?? '', need);
+  const [, action, resource] = /missing permission: (\w+) on (\S+:[^\s;]+)[;)]/.exec(failure.message) ?? [];
+  const missing = action && resource ? t('permissionOn', action, resource) : need;
+  if (lacksPermission(failure)) text = t('lacks', session.user?.username ?? '', missing);
   if (lacksLogin(failure)) text = html`${t('needsLogin', need)} ${loginLink()}`;
   return html`<div class="notice bad" role="alert">${text}</div>`;
 }

@@ -6,7 +6,7 @@
 import {html, nothing} from '../lit.js';
 import {watch} from '../live.js';
 import {namespaces} from '../namespaces.js';
-import {may} from '../rights.js';
+import {may, mayAny} from '../rights.js';
 import {route} from '../route.js';
 import {count, t, term} from '../text.js';
 import {notice} from '../ui.js';
@@ -16,14 +16,16 @@ export const NAMES_SHOWN = 6;
 const RELEASES_MAX = 500;
 
 /** The namespaces whose entries the user may list. */
-export const listableNamespaces = () =>
-  namespaces().filter(({id}) => may('discover', 'configuration', {namespaceId: id}));
+export const listableNamespaces = () => namespaces().filter(({id}) => mayAny('discover', 'configuration', id));
 
 /** The namespaces that the user may clone into. */
-export const cloneTargets = () => listableNamespaces().filter(({id}) => mayChange({namespaceId: id}));
+export const cloneTargets = () => listableNamespaces().filter(({id}) => mayChangeAny(id));
 
 /** @param {Partial<Entry>} entries Without a name, all of the namespace. */
 export const mayChange = entries => may('operate', 'configuration', entries);
+
+/** @param {string} namespaceId */
+export const mayChangeAny = namespaceId => mayAny('operate', 'configuration', namespaceId);
 
 /** @param {number} number */
 export const entryCount = number => (number === 1 ? t('entries.one') : t('entries.many', number));

@@ -8,10 +8,19 @@ import {declared} from '../parts/applications.js';
 import {cloneEntries, deleteEntries, exportEntries, withEntries} from '../parts/batches.js';
 import {configurationTabs} from '../parts/configuration-tabs.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {PAGE_SIZE, cloneTargets, entryCount, mayChange, nameKey, releasesIn, wrapping} from '../parts/entries.js';
+import {
+  PAGE_SIZE,
+  cloneTargets,
+  entryCount,
+  mayChange,
+  mayChangeAny,
+  nameKey,
+  releasesIn,
+  wrapping,
+} from '../parts/entries.js';
 import {showExamples} from '../parts/examples.js';
 import {ruleText} from '../parts/gray.js';
-import {may, mayOpen} from '../rights.js';
+import {changesAllShown, may, mayAny} from '../rights.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
 import {count, t} from '../text.js';
 import {
@@ -48,14 +57,14 @@ export function view() {
   const namespaceId = chosenNamespace();
   return [
     heading(t('configuration'), t('entries.lead'), [
-      mayChange({namespaceId}) ? linkButton([icon('upload'), t('import.title')], link('import')) : nothing,
+      mayChangeAny(namespaceId) ? linkButton([icon('upload'), t('import.title')], link('import')) : nothing,
       linkButton([icon('plus'), t('entries.new')], link('edit'), 'primary'),
     ]),
     configurationTabs(),
     namespaceId === 'public' ? otherNamespaces(namespaceId) : nothing,
-    may('discover', 'configuration', {namespaceId})
+    mayAny('discover', 'configuration', namespaceId)
       ? (route().params.gray ? releases : list)(namespaceId)
-      : openByName(namespaceId),
+      : notice('plain', t('entries.notYours', namespaceName(namespaceId))),
   ];
 }
 
@@ -67,19 +76,6 @@ function otherNamespaces(shown) {
     <span>${t('entries.elsewhere')}</span>
     ${others.map(({namespaceId, name, entries = 0}) => linkButton(html`${name} <strong>${count(entries)}</strong>`, here({namespaceId})))}
   </div>`;
-}
-
-/** The list needs a permission on the whole namespace; one entry does not. @param {string} namespaceId */
-function openByName(namespaceId) {
-  const {search: dataId, group: groupName} = route().params;
-  const target = link('entry', {groupName, dataId});
-  return card(t('entries.open'), [
-    html`<p>${t('entries.openByName', configPermission('discover', {namespaceId}))}</p>`,
-    filters(filter('search', t('dataId')), filter('group', t('group'), 'DEFAULT_GROUP')),
-    dataId
-      ? html`<div>${mayOpen(target) ? linkButton(t('show'), target, 'primary') : t('entries.notYours')}</div>`
-      : nothing,
-  ]);
 }
 
 /** A release without a plain text is in no list of entries. @param {string} namespaceId */
@@ -135,6 +131,7 @@ function list(namespaceId) {
   const generated = watch('admin/cs/config/list', {namespaceId, generated: true, pageSize: 1}, criteria).data
     ?.totalCount;
   const filtered = generated || Object.values(criteria).some(Boolean);
+  const none = may('discover', 'configuration', {namespaceId}) ? 'entries.none' : 'entries.notYours';
   const inForce = releasesIn(namespaceId)?.totalCount;
   return [
     inForce
@@ -155,8 +152,7 @@ function list(namespaceId) {
       : nothing,
     loaded(
       entries,
-      page =>
-        results(page, {namespaceId, ...listed}, filtered ? t('noRows') : t('entries.none', namespaceName(namespaceId))),
+      page => results(page, {namespaceId, ...listed}, filtered ? t('noRows') : t(none, namespaceName(namespaceId))),
       configPermission('discover', {namespaceId}),
     ),
   ];
@@ -169,7 +165,7 @@ function results(page, matching, empty) {
   const wholePage = chosen.length === shown.length;
   const selected = selection.all ? matching : {namespaceId: matching.namespaceId, ids: chosen.join()};
   const rows = selection.all ? undefined : page.pageItems.filter(row => chosen.includes(row.id));
-  const affected = rows ?? [{namespaceId: matching.namespaceId}];
+  const deletable = rows ? rows.every(mayChange) : changesAllShown(matching.namespaceId);
   const gray = new Set(releasesIn(matching.namespaceId)?.pageItems.map(nameKey));
   const tools = [
     button([icon('download'), t('export.title')], () =>
@@ -178,7 +174,7 @@ function results(page, matching, empty) {
     chosen.length && cloneTargets().length
       ? button([icon('copy'), t('clone.title')], () => withEntries(selected, cloneEntries))
       : nothing,
-    chosen.length && affected.every(mayChange)
+    chosen.length && deletable
       ? button([icon('remove'), t('entries.delete')], () =>
           withEntries(selected, found => deleteEntries(found, () => select([]), rows)),
         )

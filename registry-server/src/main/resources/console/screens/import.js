@@ -11,7 +11,7 @@ import {namespaceName} from '../namespaces.js';
 import {announce} from '../outcome.js';
 import {comparison} from '../parts/changes.js';
 import {configPermission, entryKey} from '../parts/editor.js';
-import {fieldNames, mayChange, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
+import {fieldNames, mayChangeAny, nameKey, pageOf, policyEffect, policyField} from '../parts/entries.js';
 import {PAGE_SIZE, someNames, tally, wrapping, written} from '../parts/entries.js';
 import {zip} from '../parts/zip.js';
 import {chosenNamespace, here, link, redraw, route} from '../route.js';
@@ -165,7 +165,7 @@ function review(current, preview) {
     ),
     notice(changes ? 'plain' : 'good', [
       html`<span>${t(changes ? 'import.notYet' : 'import.nothing')}</span>`,
-      changes && mayChange({namespaceId: current.namespaceId})
+      changes && mayChangeAny(chosenNamespace())
         ? button(t('import.start'), () => start(current), 'primary')
         : nothing,
     ]),

@@ -60,6 +60,9 @@ public record Rule(Need need, @Nullable Verb verb, boolean refusesApiTokens, boo
     /** An operator changes services, instances or configuration. */
     public static final Rule OPERATE = new Rule(Need.OPERATOR, Verb.OPERATE);
 
+    /** An operator imports entries. The handler must authorize each. */
+    public static final Rule IMPORT = new Rule(Need.OPERATOR, Verb.OPERATE, false, true);
+
     /** An operator configures health checks. */
     public static final Rule CHECK = new Rule(Need.CHECKER, Verb.OPERATE);
 

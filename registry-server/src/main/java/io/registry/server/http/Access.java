@@ -64,7 +64,7 @@ public record Access(Rule rule, Subject subject, Function<HttpCall, @Nullable Ru
         return of(Rule.CHECK, subject);
     }
 
-    private static Access of(Rule rule, Subject subject) {
+    public static Access of(Rule rule, Subject subject) {
         return new Access(rule, subject, call -> null, Audit.BY_METHOD);
     }
 

@@ -38,8 +38,8 @@ public record AuthFilter(Guard guard, CallListener listener, CrossSiteCheck cros
     /** Records that the handler denied an admitted call. */
     public void deniedByHandler(Access access, HttpCall call, String why) {
         Rule rule = access.rule(call);
-        // Under this rule the handler asks the policy about each item, which has recorded the denials.
-        if (!rule.isPerItem()) {
+        // Under these rules the handler asks the policy about each item, which has recorded the denials.
+        if (!rule.isPerItem() && !rule.partSuffices()) {
             guard.deny(rule, call, why);
         }
     }

@@ -101,8 +101,10 @@ final class AccessTable {
         }
 
         private boolean may(String verb, Services services) {
-            if (verb.equals("browse")) {
-                return grant != null && grant.verbs().contains("discover") && services.sharesEntries(grant.services());
+            if (verb.equals("browse") || verb.equals("import")) {
+                return grant != null
+                        && grant.verbs().contains(verb.equals("browse") ? "discover" : "operate")
+                        && services.sharesEntries(grant.services());
             }
             return grant != null && grant.verbs().contains(verb) && services.among(grant.services());
         }
@@ -189,7 +191,7 @@ final class AccessTable {
      * What a call asks.
      *
      * @param need open, client, login (a client's, whatever it may do), operator, checker, user, caretaker, account or administrator
-     * @param verb register, discover, operate, browse (discover on some of the entries), or - for none
+     * @param verb register, discover, operate, browse or import (discover or operate on some of the entries), or - for none
      * @param scope what a call is about: service, name (in whatever group), group, namespace, named (the namespace where one
      *     is named, and all where none is) or all, or - for nothing
      * @param bareScope the same of a call that names nothing

@@ -91,7 +91,10 @@ class AccessCommandsTest {
                     .containsExactly(
                             "{\"role\":\"again\",\"action\":\"rw\",\"resources\":[\"again:A:config/*\",\"again:A:naming/a\"]}");
         }
-        assertThat(administrator.piped("another password".getBytes(UTF_8), "user create again --password-file=-").is(2).err())
+        assertThat(administrator
+                        .piped("another password".getBytes(UTF_8), "user create again --password-file=-")
+                        .is(2)
+                        .err())
                 .contains("with another password");
         assertThat(administrator
                         .run("namespace create again --name Other")

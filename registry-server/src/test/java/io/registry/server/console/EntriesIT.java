@@ -288,6 +288,23 @@ class EntriesIT extends BrowserSuite {
     }
 
     @Test
+    void aTeamWorksWithItsGroupBesideAnother() throws IOException {
+        api.http().newUser("orders", "beside:ORDERS:config/*", "rw");
+        entries.publish("beside", "ORDERS/ours.yaml", "limit: 7", "");
+        entries.publish("beside", "STOCK/theirs.yaml", "limit: 8", "");
+        try (Tab own = chromium.open(api.server(), "en", "configuration?namespaceId=beside")) {
+            own.logIn("orders", "orders").sees("1 entry").seesRow("ours.yaml", "Edit");
+            assertThat(own.page().locator("main")).not().containsText("theirs");
+            own.page().getByLabel("Select this page").check();
+            own.click("^\\s*Delete$").confirm().sees("no entries that your permissions cover");
+            own.go("deleted?namespaceId=beside").seesRow("ours.yaml", "Restore");
+            own.go("import?namespaceId=beside");
+            upload(own, Entries.zip("STOCK/theirs.yaml", "limit: 9"));
+            own.sees("beside:STOCK:config/theirs.yaml");
+        }
+    }
+
+    @Test
     void aRowLeadsToTheEditorIfTheUserMayWrite() {
         api.reader("author", "rows:*:config/*");
         api.call("POST", "auth/permission?action=w&role=author&resource=rows:MINE:config/*");

@@ -306,6 +306,22 @@ class ManyEntriesTest {
     }
 
     @Test
+    void aTeamImportsOnlyArchivesWithinItsRights() throws IOException {
+        api.http().newUser("importer", "imports:ORDERS:config/*", "rw");
+        Entries team = new Entries(api.as("importer", "importer"));
+        for (String call : List.of("/import/preview", "/import")) {
+            String path = call + "?namespaceId=imports";
+            assertThat(team.send(path, "application/zip", Entries.zip("ORDERS/b", "1", "STOCK/a", "2"))
+                            .expect(403)
+                            .body())
+                    .contains("on imports:STOCK:config/a");
+            team.send(path, "application/zip", Entries.zip("ORDERS/a", "1")).expect(200);
+        }
+
+        assertThat(api.values(CONFIG + "/list?namespaceId=imports", "dataId")).containsExactly("a");
+    }
+
+    @Test
     void nothingTellsOfANamespaceThatTheCallerMayNotRead() throws IOException {
         api.call("POST", "auth/permission?action=w&role=narrow&resource=part:*:config/*");
         api.call("POST", "auth/permission?action=w&role=narrow&resource=own:*:config/*");

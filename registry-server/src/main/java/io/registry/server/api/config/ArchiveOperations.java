@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.http.Dialect;
 import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
@@ -16,8 +17,10 @@ final class ArchiveOperations {
     private final ConfigCalls calls;
     private final ConfigSearch search;
     private final ArchiveSyntax syntax;
+    private final AccessPolicy policy;
 
-    ArchiveOperations(ConfigCalls calls, ConfigSearch search, ArchiveSyntax syntax) {
+    ArchiveOperations(ConfigCalls calls, ConfigSearch search, ArchiveSyntax syntax, AccessPolicy policy) {
+        this.policy = policy;
         this.calls = calls;
         this.search = search;
         this.syntax = syntax;
@@ -35,19 +38,20 @@ final class ArchiveOperations {
 
     Operation importOperation(Routes routes) {
         return importing(
-                        "Imports a zip archive of entries.",
+                        "Imports a zip archive of entries. Needs the permission to change each.",
                         routes.limited(call -> RecordJson.success(importArchive(call))))
                 .returns(ConfigImport.Report.class);
     }
 
     ConfigImport.Report importArchive(HttpCall call) {
-        return new ConfigImport(calls, call).run();
+        return new ConfigImport(calls, call).run(policy);
     }
 
     Operation previewOperation(Routes routes) {
         return uploading(
                         "Shows what importing a zip archive would change. Writes nothing.",
-                        routes.limited(call -> RecordJson.success(new ConfigImport(calls, call).preview(syntax))))
+                        routes.limited(
+                                call -> RecordJson.success(new ConfigImport(calls, call).preview(syntax, policy))))
                 .returns(ImportPreview.class);
     }
 

@@ -3,7 +3,9 @@ package io.registry.server.api.config;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
+import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Resource;
+import io.registry.server.auth.Rule;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.config.ConfigNames;
 import io.registry.server.core.config.ConfigOperator;
@@ -111,11 +113,12 @@ final class ConfigImport {
                         ConfigArchive.invalid(POLICY.name(), UntrustedText.sanitize(text), "ABORT, SKIP or OVERWRITE"));
     }
 
-    Report run() {
+    Report run(AccessPolicy access) {
         Upload upload = new Upload(call);
         Policy policy = policy(upload.text(POLICY, Policy.ABORT.name()));
         boolean lenient = call.params().get(SKIP_INVALID);
         ConfigArchive archive = read(lenient);
+        ConfigBatches.authorize(access, call, Rule.OPERATE, archive.entries().keySet());
         if (call.params().get(STRICT) && !lenient && !archive.unrecognized().isEmpty()) {
             throw ConfigArchive.invalid(
                     "file",
@@ -125,9 +128,10 @@ final class ConfigImport {
         return store(policy, archive);
     }
 
-    ImportPreview preview(ArchiveSyntax syntax) {
+    ImportPreview preview(ArchiveSyntax syntax, AccessPolicy access) {
         ConfigOperator configuration = calls.configuration();
         ConfigArchive archive = read(true);
+        ConfigBatches.authorize(access, call, Rule.INSPECT, archive.entries().keySet());
         call.await(configuration.catchUp());
         return ImportPreview.of(archive, configuration, call.origin()).with(syntax.check(archive));
     }

@@ -50,7 +50,7 @@ final class ConfigRoutes {
         this.entries = new EntryOperations(calls, polls, longTexts);
         this.lists = new ListOperations(
                 search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy));
-        this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos));
+        this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos), policy);
         this.gray = new GrayRoutes(calls, rollbacks, longTexts, policy);
         this.polls = polls;
         this.rollbacks = rollbacks;
@@ -75,10 +75,10 @@ final class ConfigRoutes {
                 .with(WRITE)
                 .post("", publish)
                 .delete("", remove)
-                .with(Access.configure(ConfigImport.TARGET))
+                .with(Access.of(Rule.IMPORT, ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import", archives.importOperation(routes));
         routes.under(ADMIN, WRITE).put("/metadata", entries.describeOperation());
-        routes.under(ADMIN, Access.inspect(ConfigImport.TARGET).audited(Audit.NONE))
+        routes.under(ADMIN, Access.browse(ConfigImport.TARGET).audited(Audit.NONE))
                 .post("/import/preview", archives.previewOperation(routes));
         gray.addTo(routes);
         leaveOut(routes.under("/v1/cs", Access.OPEN), LEFT_OUT_V1);

@@ -44,7 +44,7 @@ final class V1ConfigOperations {
             .except(call -> Get.of(call) == Get.LIST && EntryFilter.spansNamespaces(call), Rule.PER_ITEM);
     static final Access POST_ACCESS = Access.configure(
                     call -> (Post.of(call) == Post.IMPORT ? ConfigImport.TARGET : ConfigParams.ENTRY).of(call))
-            .except(call -> Post.of(call) != Post.PUBLISH, Rule.OPERATE)
+            .except(call -> Post.of(call) == Post.IMPORT, Rule.IMPORT)
             .except(call -> Post.of(call) == Post.CLONE, Rule.PER_ITEM);
     static final Access DELETE_ACCESS = Access.configure(ConfigParams.ENTRY)
             .except(ConfigCalls::stopsBeta, Rule.OPERATE)

@@ -61,7 +61,7 @@ class ConfigAccessIT {
             String own = "?dataId=a&group=SPEC&content=x&accessToken=" + token;
             assertThat(List.of(
                             status(server, "POST", own),
-                            status(server, "POST", own + "&import=true"),
+                            status(server, "POST", own + "&import=true&tenant=prod"),
                             status(server, "GET", own + "&export=true")))
                     .containsExactly(200, 403, 200);
             callsAcrossNamespacesStayWithinThePermissions(server, token);
@@ -92,7 +92,7 @@ class ConfigAccessIT {
                         alice.apply(
                                 clone, "[{\"cfgId\":" + readable + "},{\"cfgId\":" + own + ",\"group\":\"OTHER\"}]"),
                         alice.apply(clone + "dev", "[{\"cfgId\":" + own + "}]"),
-                        alice.apply(clone + "&import=true", ""),
+                        alice.apply(clone + "dev&import=true", ""),
                         alice.apply(remove + own + "," + readable, ""),
                         alice.apply("GET /v1/cs/configs?search=blur&tenant=prod&exportV2=true", "")))
                 .extracting(Response::statusCode)
