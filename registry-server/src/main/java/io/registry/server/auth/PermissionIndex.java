@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,25 +43,36 @@ final class PermissionIndex {
     }
 
     boolean allows(Verb verb, Resource resource) {
-        return allows(this, List.of(resource.namespace(), resource.group(), resource.service()), 0, verb, resource);
+        return any(names(resource), false, permission -> permission.allows(verb, resource));
     }
 
-    private static boolean allows(
-            @Nullable PermissionIndex node, List<String> names, int depth, Verb verb, Resource resource) {
-        if (node == null) {
-            return false;
+    /** Tests the permissions that may concern a part of a resource, whose names may be patterns too. */
+    boolean anyWithin(Resource resource, Predicate<PermissionPattern> test) {
+        return any(names(resource), true, test);
+    }
+
+    private static List<String> names(Resource resource) {
+        return List.of(resource.namespace(), resource.group(), resource.service());
+    }
+
+    private boolean any(List<String> names, boolean patterns, Predicate<PermissionPattern> test) {
+        if (names.isEmpty()) {
+            return permissions.stream().anyMatch(test);
         }
-        if (depth == names.size()) {
-            return node.permissions.stream().anyMatch(permission -> permission.allows(verb, resource));
+        String name = names.get(0);
+        List<String> rest = names.subList(1, names.size());
+        Predicate<@Nullable PermissionIndex> below = child -> child != null && child.any(rest, patterns, test);
+        if (patterns && name.contains(Resource.ALL)) {
+            return byPrefix.values().stream().anyMatch(below)
+                    || byName.values().stream().anyMatch(below);
         }
-        String name = names.get(depth);
-        for (int length = node.prefixLengths.previousSetBit(name.length());
+        for (int length = prefixLengths.previousSetBit(name.length());
                 length >= 0;
-                length = node.prefixLengths.previousSetBit(length - 1)) {
-            if (allows(node.byPrefix.get(name.substring(0, length)), names, depth + 1, verb, resource)) {
+                length = prefixLengths.previousSetBit(length - 1)) {
+            if (below.test(byPrefix.get(name.substring(0, length)))) {
                 return true;
             }
         }
-        return allows(node.byName.get(name), names, depth + 1, verb, resource);
+        return below.test(byName.get(name));
     }
 }

@@ -60,7 +60,7 @@ record Rights(boolean administrator, Set<String> roles, List<PermissionPattern> 
     }
 
     boolean reach(String namespace) {
-        return administrator || permissions.stream().anyMatch(pattern -> pattern.reaches(namespace));
+        return administrator || index.anyWithin(Resource.namespace(namespace), pattern -> pattern.reaches(namespace));
     }
 
     boolean allow(Verb verb, Resource resource) {
@@ -68,6 +68,6 @@ record Rights(boolean administrator, Set<String> roles, List<PermissionPattern> 
     }
 
     boolean allowPart(Verb verb, Resource resource) {
-        return administrator || permissions.stream().anyMatch(pattern -> pattern.allowsPart(verb, resource));
+        return administrator || index.anyWithin(resource, pattern -> pattern.allowsPart(verb, resource));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,10 @@ class PermissionIndexTest {
             assertThat(PermissionIndex.of(permissions).allows(Verb.DISCOVER, resource))
                     .as("round %d", round)
                     .isEqualTo(permissions.stream().anyMatch(each -> each.allows(Verb.DISCOVER, resource)));
+            Predicate<PermissionPattern> inPart = each -> each.allowsPart(Verb.DISCOVER, resource);
+            assertThat(PermissionIndex.of(permissions).anyWithin(resource, inPart))
+                    .as("round %d", round)
+                    .isEqualTo(permissions.stream().anyMatch(inPart));
         }
     }
 }
