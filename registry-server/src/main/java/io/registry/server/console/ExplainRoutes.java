@@ -191,7 +191,7 @@ final class ExplainRoutes {
                 rows.isEmpty()
                         ? name + " has no instance."
                         : name + " has " + callable + " of " + view.size() + " instances to call. " + found.text());
-        if (found.reason().takesCalls()) {
+        if (callable > 0 && found.reason().takesCalls()) {
             return respond(found, true, text.toString(), null, null);
         }
         Predicate<ServiceKey> readable = policy.readableServices(call.caller());

@@ -101,7 +101,8 @@ public abstract class InstanceCommand extends ServiceCommand {
                     .toList();
             if (!names.isEmpty()) {
                 terminal.note(process + " still serves " + names.get(0) + (names.size() > 1 ? " and others" : "")
-                        + ", so calls can still reach it; to take it out of all services: registry drain " + process);
+                        + ", so calls can still reach it; to take it out of all services: "
+                        + options.command(terminal, "drain", process.toString()));
             }
         } catch (RemoteException e) {
             terminal.note("done, but its other services could not be read: " + e.getMessage());
