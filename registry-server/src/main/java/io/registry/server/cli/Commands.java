@@ -6,10 +6,12 @@ import io.registry.server.cli.access.PermissionCommand;
 import io.registry.server.cli.access.RoleCommand;
 import io.registry.server.cli.access.UserCommand;
 import io.registry.server.cli.access.WhoamiCommand;
+import io.registry.server.cli.config.CompareCommand;
 import io.registry.server.cli.config.EditCommand;
 import io.registry.server.cli.config.EntryCommand;
 import io.registry.server.cli.config.FolderCommand;
 import io.registry.server.cli.config.GrayCommand;
+import io.registry.server.cli.config.GrepCommand;
 import io.registry.server.cli.config.ListCommand;
 import io.registry.server.cli.config.PullCommand;
 import io.registry.server.cli.naming.DrainCommand;
@@ -80,6 +82,7 @@ public final class Commands {
                         "Look at services",
                         row("services", ServicesCommand.class),
                         row("instances", InstancesCommand.class),
+                        row("clients", ClientsCommand.class),
                         row("explain", ExplainCommand.class)),
                 task(
                         "Control traffic",
@@ -108,6 +111,8 @@ public final class Commands {
                                 "config",
                                 "Reads and writes configuration entries, one by one or as a folder.",
                                 row("list", ListCommand.class),
+                                row("grep", GrepCommand.class),
+                                row("compare", CompareCommand.class),
                                 row("get", EntryCommand.Get.class),
                                 row("put", EntryCommand.Put.class),
                                 row("edit", EditCommand.class),

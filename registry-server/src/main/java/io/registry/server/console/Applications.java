@@ -93,6 +93,13 @@ final class Applications {
         return onlyNameAt(listener.address(), listener.claims().address()).orElse(null);
     }
 
+    /** Returns the name that a client has sent, or else that of its addresses; empty if there is none. */
+    String at(String sent, String... addresses) {
+        return ApplicationNames.declared(sent) != null
+                ? sent
+                : onlyNameAt(addresses).orElse("");
+    }
+
     private Optional<String> onlyNameAt(String... addresses) {
         List<String> names = Stream.of(addresses)
                 .flatMap(address -> namesByAddress.computeIfAbsent(address, this::namesAt).stream())

@@ -103,6 +103,7 @@ public final class ConsoleFeature implements Feature {
         ListenerRoutes listeners = new ListenerRoutes(core, sources.polls(), cluster, node.policy());
         listeners.addTo(routes);
         new ListenerBatchRoutes(core, listeners, cluster, node.policy()).addTo(routes);
+        new ClientVersionRoutes(core, sources, cluster, node.policy()).addTo(routes);
         streams.addTo(routes, this::version);
     }
 

@@ -4,7 +4,10 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs syntax checks one at a time, which bounds their memory. A check can take seconds, so callers with different
@@ -29,6 +32,12 @@ public final class CheckQueue {
      */
     public SyntaxReport check(Syntax syntax, String text) {
         return limit.run(() -> syntax.check(text, nanos));
+    }
+
+    /** Like {@link #check}, but returns the {@linkplain KeyedText values by their paths}, or null if it has none. */
+    public @Nullable Map<String, String> values(Syntax syntax, String text) {
+        return limit.run(() -> Optional.ofNullable(KeyedText.of(syntax, text, nanos)))
+                .orElse(null);
     }
 
     static RegistryException busy() {

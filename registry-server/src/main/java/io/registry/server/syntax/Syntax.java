@@ -37,13 +37,17 @@ public enum Syntax {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    static String withoutBom(String text) {
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
     /**
      * Checks a text. This can take seconds.
      *
      * @throws RegistryException {@code OVER_LIMIT} if it takes too long
      */
     public SyntaxReport check(String text, LongSupplier nanos) {
-        String body = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        String body = withoutBom(text);
         Deadline deadline = new Deadline(nanos);
         Slips slips = new Slips(body);
         SyntaxError error = switch (this) {

@@ -1,6 +1,7 @@
 package io.registry.server.syntax;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -10,6 +11,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -38,6 +40,26 @@ final class YamlSyntax extends SafeConstructor {
     }
 
     static @Nullable SyntaxError check(String text, Deadline deadline, Slips slips) {
+        return load(text, deadline, new YamlSlips(text, slips), new WithoutDates(), document -> {});
+    }
+
+    /** Passes on each document as maps, lists and strings: a scalar stays as it is written. */
+    static @Nullable SyntaxError read(String text, Deadline deadline, Consumer<@Nullable Object> documents) {
+        Resolver onlyMerges = new Resolver() {
+            @Override
+            protected void addImplicitResolvers() {
+                addImplicitResolver(Tag.MERGE, MERGE, "<");
+            }
+        };
+        return load(text, deadline, event -> {}, onlyMerges, documents);
+    }
+
+    private static @Nullable SyntaxError load(
+            String text,
+            Deadline deadline,
+            Consumer<Event> observer,
+            Resolver resolver,
+            Consumer<@Nullable Object> each) {
         // YamlBounds and the limit on texts take the place of these.
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(Integer.MAX_VALUE);
@@ -45,12 +67,12 @@ final class YamlSyntax extends SafeConstructor {
         options.setAllowRecursiveKeys(true);
         options.setTagInspector(tag -> true);
         StreamReader reader = new StreamReader(deadline.reader(text));
-        YamlBounds events = new YamlBounds(new ParserImpl(reader, options), new YamlSlips(text, slips));
+        YamlBounds events = new YamlBounds(new ParserImpl(reader, options), observer);
         try {
             YamlSyntax documents = new YamlSyntax(options, deadline);
-            documents.setComposer(new Composer(events, new WithoutDates(), options));
+            documents.setComposer(new Composer(events, resolver, options));
             while (documents.checkData()) {
-                documents.getData();
+                each.accept(documents.getData());
             }
             return null;
         } catch (MarkedYAMLException e) {

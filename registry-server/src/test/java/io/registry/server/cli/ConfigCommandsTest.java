@@ -394,7 +394,7 @@ class ConfigCommandsTest {
                         shell.with("EDITOR", "echo x >").run("config edit G/a"),
                         shell.run("config gray start G/a canary --percent=5 --text=x")))
                 .allSatisfy(ended -> assertThat(ended.is(2).err()).contains("(expected: its id, " + id + ")"));
-        assertThat(shell.ok("config list --json")).isEqualTo("[]\n");
+        assertThat(shell.run("config list").is(1).err()).contains("no namespace");
 
         side.publish(shell.namespace(), "used", "x");
         shell.ok("config put G/a --text=x");

@@ -114,7 +114,7 @@ class ContextsTest {
         List<String> logins = new CopyOnWriteArrayList<>();
         try (Stub other = new Stub(exchange -> {
             logins.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
-            RecordedNacos.send(exchange, 200, "{\"totalCount\":0}");
+            RecordedNacos.send(exchange, 200, "{\"totalCount\":1,\"pageItems\":[{}]}");
         })) {
             shell.ok("config list --server", other.address());
             shell.ok("config list --context prod --server", other.address() + "," + address);

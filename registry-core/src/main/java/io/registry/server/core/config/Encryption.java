@@ -47,6 +47,16 @@ public final class Encryption {
         return aes != null && covers(key) ? aes.decrypt(entry.encryptedDataKey(), entry.text()) : null;
     }
 
+    /** Returns the plain text, or null if this server cannot decrypt it. */
+    public @Nullable String readable(ConfigKey key, ConfigEntry entry) {
+        return entry.encryptedDataKey().isEmpty() ? entry.text() : decrypt(key, entry);
+    }
+
+    /** Returns whether all of a text is a secret. */
+    public static boolean isSecret(ConfigKey key, ConfigEntry entry) {
+        return algorithm(key) != null || !entry.encryptedDataKey().isEmpty();
+    }
+
     /** Returns the decrypted text, or else the stored one. */
     public String text(ConfigKey key, ConfigEntry entry) {
         return Objects.requireNonNullElse(decrypt(key, entry), entry.text());

@@ -18,9 +18,12 @@ import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * Starts, changes and ends gray releases. A write fails with {@code NOT_READY} while a member is too old for them, and
@@ -56,6 +59,17 @@ public final class GrayOperator {
     public List<Map.Entry<ConfigKey, GrayRelease>> within(String namespace) {
         configuration.checkComplete("the gray releases of a namespace");
         return store.state().gray().within(ConfigNames.namespace(namespace));
+    }
+
+    /** Returns a release's text for each entry that has no base text. Fails like {@link #within}. */
+    public SortedMap<ConfigKey, ConfigEntry> withoutBase() {
+        configuration.checkComplete("the gray releases");
+        PersistentState state = store.state();
+        return TreePMap.from(state.gray()
+                .all()
+                .filter(each -> !state.configuration().containsKey(each.getKey()))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().entry(), (first, next) -> first)));
     }
 
     /**

@@ -59,7 +59,13 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
     public interface Polls {
         /** Returns at most {@code max} listeners of an entry. Must not block. */
         Listing list(ConfigKey key, int max);
+
+        /** Returns the client of each poll that has a wanted entry. */
+        Stream<Poller> clients(Predicate<ConfigKey> wanted);
     }
+
+    /** What the client of a poll says of itself. */
+    public record Poller(String address, String application, String version) {}
 
     private static final class Listener {
         final Subscribed client;
@@ -279,13 +285,23 @@ public final class ConfigListeners implements Consumer<RegistryEvent> {
         });
     }
 
-    /** Returns at most {@code max} of the entries that the connections from an address listen to. */
+    /** Returns those of the entries that have a listener on this member. */
+    public CompletionStage<List<ConfigKey>> listened(List<ConfigKey> keys, Polls polls) {
+        return loop.call(() -> keys.stream()
+                .filter(key -> byKey.containsKey(key) || polls.list(key, 0).total() > 0)
+                .toList());
+    }
+
+    /** Returns at most {@code max} of the entries that the connections listen to which come from an address, or declare it. */
     public CompletionStage<List<Map.Entry<ConfigKey, ConfigListenerView>>> at(String address, int max) {
         Predicate<String> named = Spellings.of(address);
         return loop.call(() -> clients.values().stream()
                 .map(client -> client.entries.values())
                 // All listeners of a connection have its address.
-                .filter(listeners -> listeners.stream().limit(1).anyMatch(first -> named.test(first.view.address())))
+                .filter(listeners -> listeners.stream()
+                        .limit(1)
+                        .anyMatch(first -> named.test(first.view.address())
+                                || named.test(first.view.claims().address())))
                 .flatMap(Collection::stream)
                 .limit(max)
                 .map(listener -> Map.entry(listener.named.key(), listener.view))

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,7 +28,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Configuration listeners and fuzzy watches on a virtual clock. */
 class ConfigListenersTest {
     private static final ConfigKey KEY = new ConfigKey("", "G", "a");
-    private static final ConfigListeners.Polls NO_POLLS = (key, max) -> new ConfigListeners.Listing(0, List.of());
+    static final ConfigListeners.Polls NO_POLLS = new ConfigListeners.Polls() {
+        @Override
+        public ConfigListeners.Listing list(ConfigKey key, int max) {
+            return new ConfigListeners.Listing(0, List.of());
+        }
+
+        @Override
+        public Stream<ConfigListeners.Poller> clients(Predicate<ConfigKey> wanted) {
+            return Stream.empty();
+        }
+    };
 
     private final CoreFixture core = new CoreFixture();
     private final ConfigListeners listeners = core.configListeners;

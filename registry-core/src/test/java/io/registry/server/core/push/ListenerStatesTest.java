@@ -100,7 +100,7 @@ class ListenerStatesTest {
 
     private ConfigListenerView view(ConfigKey key) {
         return listeners
-                .list(key, 1, (any, max) -> new ConfigListeners.Listing(0, List.of()))
+                .list(key, 1, ConfigListenersTest.NO_POLLS)
                 .toCompletableFuture()
                 .join()
                 .listeners()

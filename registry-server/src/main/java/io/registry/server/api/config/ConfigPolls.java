@@ -110,6 +110,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         int permits;
         final String address;
         final String application;
+        final String version;
         final GrayClient claims;
 
         /** The client may be ahead of this member, so the changes by which that catches up must not make it read. */
@@ -118,6 +119,9 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
         Poll(HttpCall call) {
             address = call.address().apparent();
             application = application(call);
+            // The User-Agent of nacos-client 1.x is that of the JVM here.
+            version = UntrustedText.sanitize(
+                    call.header("Client-Version").isEmpty() ? call.agent() : call.header("Client-Version"));
             claims = HttpClaims.of(call, "");
         }
 
@@ -367,6 +371,13 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
                 polls.stream().limit(max).map(poll -> poll.view(key)).toList());
     }
 
+    @Override
+    public Stream<ConfigListeners.Poller> clients(Predicate<ConfigKey> wanted) {
+        return all.stream()
+                .filter(poll -> poll.entries.keySet().stream().anyMatch(wanted))
+                .map(poll -> new ConfigListeners.Poller(poll.address, poll.application, poll.version));
+    }
+
     /** Refuses the read of an absent entry if the entry is lost, and the caller's polls have a text of it. */
     void checkNoCopy(HttpCall call, ConfigKey key) {
         if (copies.contains(new PolledCopies.Copy(key, call.address().apparent(), application(call)))
@@ -384,7 +395,7 @@ final class ConfigPolls implements LongPollHandler, ConfigListeners.Polls, Consu
     Stream<Map.Entry<ConfigKey, ConfigListenerView>> at(String address) {
         Predicate<String> named = Spellings.of(address);
         return all.stream()
-                .filter(poll -> named.test(poll.address))
+                .filter(poll -> named.test(poll.address) || named.test(poll.claims.address()))
                 .flatMap(poll -> poll.entries.keySet().stream().map(key -> Map.entry(key, poll.view(key))));
     }
 

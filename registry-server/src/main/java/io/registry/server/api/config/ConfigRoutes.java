@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 /** {@code /v1/cs}, {@code /v2/cs} and the {@code cs} paths of v3: the table of entries, lists and archives. */
 final class ConfigRoutes {
 
-    private static final String ADMIN = "/v3/admin/cs/config";
+    static final String ADMIN = "/v3/admin/cs/config";
     private static final String CONSOLE = "/v3/console/cs/config";
     static final List<String> V3 = List.of(ADMIN, CONSOLE);
 
@@ -28,11 +28,12 @@ final class ConfigRoutes {
 
     private static final Access READ = Access.inspect(ConfigParams.ENTRY);
     private static final Access BROWSE = Access.browse(EntryFilter.SUBJECT);
-    private static final Access LIST = BROWSE.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
+    static final Access LIST = BROWSE.except(EntryFilter::spansNamespaces, Rule.PER_ITEM);
     private static final Access WRITE = Access.configure(ConfigParams.ENTRY);
 
     private final EntryOperations entries;
     private final ListOperations lists;
+    private final TextSearch texts;
     private final ArchiveOperations archives;
     private final GrayRoutes gray;
     private final ConfigPolls polls;
@@ -49,7 +50,8 @@ final class ConfigRoutes {
         ConfigSearch search = new ConfigSearch(configuration, policy, longTexts);
         this.entries = new EntryOperations(calls, polls, longTexts);
         this.lists = new ListOperations(
-                search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy));
+                search, new ConfigBatches(calls, policy), new NamespaceComparison(configuration, policy, nanos));
+        this.texts = new TextSearch(configuration, policy);
         this.archives = new ArchiveOperations(calls, search, new ArchiveSyntax(configuration, nanos), policy);
         this.gray = new GrayRoutes(calls, rollbacks, longTexts, policy);
         this.polls = polls;
@@ -113,7 +115,10 @@ final class ConfigRoutes {
                 .get("", archives.exportOperation(routes));
         routes.under(ADMIN, BROWSE)
                 .get("/batches", lists.batchesOperation(routes))
-                .get("/compare", lists.compareOperation(routes));
+                .get("/compare", lists.compareOperation(routes))
+                .get("/compare/keys", lists.compareByKeyOperation(routes))
+                .with(LIST)
+                .get("/grep", texts.operation(routes));
         routes.under(List.of(ADMIN + "/batch", CONSOLE + "/batchDelete"), Access.PER_ITEM)
                 .delete("", Rollbacks.refuse(lists.removeByIdsOperation(routes)));
         routes.under(ADMIN, Access.PER_ITEM)

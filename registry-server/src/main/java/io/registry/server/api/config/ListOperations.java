@@ -57,6 +57,10 @@ final class ListOperations {
                 .returns(NamespaceComparison.Report.class);
     }
 
+    Operation compareByKeyOperation(Routes routes) {
+        return comparison.byKeyOperation(routes, search::consistentIfAsked);
+    }
+
     Operation removeByIdsOperation(Routes routes) {
         return Operation.of(
                         "Removes entries by their ids. Needs the permission to change each.",

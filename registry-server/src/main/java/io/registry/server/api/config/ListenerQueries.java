@@ -11,6 +11,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.member.MemberResult;
 import io.registry.server.core.member.Members;
 import io.registry.server.core.member.PeerCall;
+import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayClient;
 import io.registry.server.core.push.ConfigListenerView;
@@ -24,8 +25,12 @@ import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
 import io.registry.server.http.Routes;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -37,8 +42,12 @@ final class ListenerQueries {
     /** For each member. */
     private static final int LISTENERS_MAX = 100_000;
 
-    private static final Param.Given<String> IP =
-            Param.text("ip", "The address of the listeners.").argument();
+    /** The entries of one question to the members. */
+    private static final double ASKED_MAX = 5_000;
+
+    private static final Param.Given<String> IP = Param.text(
+                    "ip", "The address that the listeners connect from, or declare.")
+            .argument();
     private static final Param.Given<Boolean> ALL =
             Param.bool("all", "If true, entries of all namespaces are shown.").orElse(false);
     private static final Param.Given<Boolean> AGGREGATION = Param.bool(
@@ -86,6 +95,8 @@ final class ListenerQueries {
             PeerCall.json("config.listeners.many", Entries.class, Found.class);
     private static final PeerCall<Address, Found> OF_ADDRESS =
             PeerCall.json("config.listened", Address.class, Found.class);
+    private static final PeerCall<Entries, Entries> LISTENED =
+            PeerCall.json("config.used", Entries.class, Entries.class);
     private static final String ENTRY_SUMMARY =
             "Returns the addresses that listen to an entry, each with the MD5 of its copy.";
     private static final String ADDRESS_SUMMARY =
@@ -111,12 +122,16 @@ final class ListenerQueries {
         members.handle(OF_ENTRY, this::local);
         members.handle(OF_ENTRIES, this::local);
         members.handle(OF_ADDRESS, this::local);
+        members.handleAsync(
+                LISTENED, asked -> connected.listened(asked.keys(), polls).thenApply(Entries::new));
     }
 
     void addTo(Routes routes) {
         Access ofEntry = Access.inspect(ConfigParams.ENTRY);
         routes.under("/v1/cs/configs", ofEntry).get("/listener", ofEntryV1Operation(routes));
         routes.under(ConfigRoutes.V3, ofEntry).get("/listener", ofEntryV3Operation(routes));
+
+        routes.under(ConfigRoutes.ADMIN, ConfigRoutes.LIST).get("/unlistened", unlistenedOperation(routes));
 
         routes.under("/v1/cs/listener", Access.ANY_USER).get("", ofAddressV1Operation(routes));
         routes.under(List.of("/v3/admin/cs/listener", "/v3/console/cs/config/listener/ip"), Access.ANY_USER)
@@ -127,6 +142,41 @@ final class ListenerQueries {
     CompletableFuture<List<MemberResult<Found>>> ask(List<ConfigKey> keys) {
         // Members of 1.7.0 know only the first call. That goes in 2.1.0.
         return keys.size() == 1 ? members.askAll(OF_ENTRY, keys.get(0)) : members.askAll(OF_ENTRIES, new Entries(keys));
+    }
+
+    private Operation unlistenedOperation(Routes routes) {
+        return Operation.of(
+                        "Lists the entries without a listener on any member that answers, in parts. They may still be read.",
+                        routes.limitedAcrossMembers(this::unlistened))
+                .params(EntryFilter.PARAMS, EntryScan.CURSOR)
+                .returns(EntryScan.class, EntryRow.class);
+    }
+
+    private Response unlistened(HttpCall call) {
+        configuration.checkComplete("more to list");
+        SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
+        Stream<ConfigKey> keys = call.params()
+                .get(EntryFilter.PARAMS)
+                .matches(EntryScan.rest(call, all), policy.readableEntries(call.caller()))
+                .map(Map.Entry::getKey);
+        EntryScan<ConfigKey> part = EntryScan.of(keys.iterator(), (key, rows) -> {
+            rows.add(key);
+            return 1 / ASKED_MAX;
+        });
+        Set<ConfigKey> left = new LinkedHashSet<>(part.rows());
+        List<String> unreachable = new ArrayList<>();
+        for (MemberResult<Entries> result : call.await(members.askAll(LISTENED, new Entries(part.rows())))) {
+            Entries listened = result.value();
+            if (listened == null) {
+                unreachable.add(result.member().http());
+            } else {
+                listened.keys().forEach(left::remove);
+            }
+        }
+        List<EntryRow> rows = left.stream()
+                .map(key -> EntryRow.of(key, Objects.requireNonNull(all.get(key)), false))
+                .toList();
+        return RecordJson.success(new EntryScan<>(rows, part.entries(), part.cursor()), unreachable);
     }
 
     private Operation ofEntryV1Operation(Routes routes) {

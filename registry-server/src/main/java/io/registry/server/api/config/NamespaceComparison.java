@@ -1,5 +1,6 @@
 package io.registry.server.api.config;
 
+import com.google.common.collect.Iterators;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
 import io.registry.server.core.config.ConfigNames;
@@ -8,20 +9,28 @@ import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
+import io.registry.server.http.Handler;
 import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
 import io.registry.server.http.PageBody;
 import io.registry.server.http.PageParams;
 import io.registry.server.http.Param;
 import io.registry.server.http.ParamGroup;
 import io.registry.server.http.RecordJson;
 import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,40 +74,92 @@ final class NamespaceComparison {
 
     record Row(String groupName, String dataId, String state, List<String> differences) {}
 
+    /** {@code keys} is left out unless both texts can be read by key; {@code omitted} counts further ones. */
+    record KeyRow(
+            String groupName,
+            String dataId,
+            String state,
+            @Nullable List<KeyComparison.Difference> keys,
+            int omitted) {}
+
+    /** What one call parses, and how many entries and keys it returns. */
+    private static final double PARSED_CHARS_MAX = 2 << 20;
+
+    private static final double ROWS_MAX = 2_500;
+
     private final ConfigOperator configuration;
     private final AccessPolicy policy;
+    private final KeyComparison byKey;
 
-    NamespaceComparison(ConfigOperator configuration, AccessPolicy policy) {
+    NamespaceComparison(ConfigOperator configuration, AccessPolicy policy, LongSupplier nanos) {
         this.configuration = configuration;
         this.policy = policy;
+        this.byKey = new KeyComparison(configuration.encryption(), nanos);
     }
 
-    /** The route has authorized the first namespace. */
-    Response compare(HttpCall call) {
-        Query query = call.params().get(QUERY);
-        String here = ConfigNames.namespace(query.filter().namespace());
-        String there = query.other();
-        ConfigBatches.authorize(
-                policy, call, Rule.BROWSE, List.of(in(there, query.filter().scope())));
+    Operation byKeyOperation(Routes routes, UnaryOperator<Handler> consistentIfAsked) {
+        return Operation.of(
+                        "Compares the texts of two namespaces by key: properties, YAML and JSON. Returns the entries that"
+                                + " differ, in parts.",
+                        consistentIfAsked.apply(routes.limited(this::compareByKey)))
+                .params(EntryFilter.PARAMS, OTHER, EntryScan.SHOW_SECRETS, EntryScan.CURSOR, ConfigParams.CONSISTENT)
+                .returns(EntryScan.class, KeyRow.class);
+    }
+
+    /** Returns the names to compare in order, as keys of the first namespace. The route has authorized that one. */
+    private Iterator<ConfigKey> names(HttpCall call, SortedMap<ConfigKey, ConfigEntry> all, ConfigKey first) {
+        EntryFilter filter = call.params().get(EntryFilter.PARAMS);
+        String here = ConfigNames.namespace(filter.namespace());
+        String there = call.params().get(OTHER);
+        ConfigBatches.authorize(policy, call, Rule.BROWSE, List.of(in(there, filter.scope())));
         configuration.checkComplete("more to compare");
-        SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
         Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
         Predicate<ConfigKey> inBoth = key -> readable.test(in(here, key)) && readable.test(in(there, key));
+        Stream<ConfigKey> ofHere =
+                filter.matches(all.tailMap(in(here, first)), inBoth).map(Map.Entry::getKey);
+        Stream<ConfigKey> onlyThere = ConfigKey.within(there, all).tailMap(in(there, first)).entrySet().stream()
+                .map(each -> Map.entry(in(here, each.getKey()), each.getValue()))
+                .filter(each -> !all.containsKey(each.getKey()) && inBoth.test(each.getKey()))
+                .filter(filter.test())
+                .map(Map.Entry::getKey);
+        return Iterators.mergeSorted(List.of(ofHere.iterator(), onlyThere.iterator()), Comparator.naturalOrder());
+    }
 
-        Map<State, List<ConfigKey>> found = new EnumMap<>(State.class);
-        query.filter().matches(all, inBoth).forEach(each -> {
-            State state = state(each.getKey(), each.getValue(), all.get(in(there, each.getKey())));
-            found.computeIfAbsent(state, any -> new ArrayList<>()).add(each.getKey());
-        });
-        ConfigKey.within(there, all).forEach((key, entry) -> {
-            ConfigKey name = in(here, key);
-            if (!all.containsKey(name)
-                    && inBoth.test(key)
-                    && query.filter().test().test(Map.entry(name, entry))) {
-                found.computeIfAbsent(State.ONLY_THERE, any -> new ArrayList<>())
-                        .add(name);
+    private Response compareByKey(HttpCall call) {
+        String there = call.params().get(OTHER);
+        boolean showSecrets = call.params().get(EntryScan.SHOW_SECRETS);
+        SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
+        return RecordJson.success(EntryScan.<KeyRow>of(names(call, all, EntryScan.first(call)), (key, rows) -> {
+            ConfigEntry one = all.get(key);
+            ConfigEntry other = all.get(in(there, key));
+            if (one == null || other == null) {
+                rows.add(new KeyRow(key.group(), key.dataId(), state(key, one, other).word, null, 0));
+                return 1 / ROWS_MAX;
             }
-        });
+            if (!EntryDifferences.between(configuration.encryption(), key, one, other)
+                    .contains("content")) {
+                return 0;
+            }
+            KeyComparison.Result result = byKey.between(key, one, other, showSecrets);
+            if (result == null) {
+                rows.add(new KeyRow(key.group(), key.dataId(), State.DIFFERENT.word, null, 0));
+            } else if (!result.keys().isEmpty()) {
+                rows.add(new KeyRow(key.group(), key.dataId(), State.DIFFERENT.word, result.keys(), result.omitted()));
+            }
+            return (one.content().length() + other.content().length()) / PARSED_CHARS_MAX
+                    + (1 + (result == null ? 0 : result.keys().size())) / ROWS_MAX;
+        }));
+    }
+
+    Response compare(HttpCall call) {
+        Query query = call.params().get(QUERY);
+        String there = query.other();
+        SortedMap<ConfigKey, ConfigEntry> all = configuration.all();
+        Map<State, List<ConfigKey>> found = new EnumMap<>(State.class);
+        names(call, all, EntryScan.START)
+                .forEachRemaining(key -> found.computeIfAbsent(
+                                state(key, all.get(key), all.get(in(there, key))), any -> new ArrayList<>())
+                        .add(key));
         Function<State, List<ConfigKey>> keys = state -> found.getOrDefault(state, List.of());
         Page<ConfigKey> page = query.paging()
                 .of(

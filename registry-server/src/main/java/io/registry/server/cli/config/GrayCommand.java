@@ -88,6 +88,16 @@ public abstract class GrayCommand extends EntryCommand {
         JsonNode answer = store.server().envelope(Listeners.call(store, key, planned, Paging.SIZE_MAX));
         List<JsonNode> rows =
                 answer.at("/data/listeners/pageItems").valueStream().toList();
+        if (planned == null
+                && Json.text(answer.path("data"), "md5").isEmpty()
+                && !answer.path("data").has("releases")) {
+            // Applications also listen to entries that are yet to be created.
+            terminal.note(noSuchEntry(key));
+            if (rows.isEmpty()) {
+                CommandFailure.requireAllMembers(answer);
+                return 1;
+            }
+        }
         Table table = new Table()
                 .column("ADDRESS", "/clientIp")
                 .column("APPLICATION", row -> Row.of(row).application());
@@ -110,9 +120,7 @@ public abstract class GrayCommand extends EntryCommand {
         if (total > rows.size()) {
             terminal.note("only " + rows.size() + " of " + total + " are listed");
         }
-        answer.path("unreachable")
-                .forEach(member -> terminal.note("the listeners of the member " + member.asString("")
-                        + " are missing, since it does not answer"));
+        CommandFailure.requireAllMembers(answer);
         return 0;
     }
 

@@ -9,6 +9,10 @@ final class ShowSecrets {
     @Option(names = "--show-secrets", description = "Prints passwords and the like, instead of masks.")
     private boolean shown;
 
+    boolean areShown() {
+        return shown;
+    }
+
     /** Returns a whole text as it may be printed, with the same lines. */
     String mask(String text) {
         return shown ? text : Secrets.mask(text);

@@ -68,17 +68,4 @@ abstract class ServiceCommand implements Subcommand {
         terminal.note("there is no such service: " + Json.text(server.call(about(terminal, "GET", "explain")), "text"));
         return true;
     }
-
-    /** Says so if a namespace does not exist for the caller. */
-    static boolean isAbsent(Terminal terminal, RemoteServer server, String namespace)
-            throws IOException, InterruptedException {
-        boolean absent = server.call(Call.get("v3/admin/core/namespace/visible"))
-                .valueStream()
-                .noneMatch(row -> Json.text(row, "namespaceId").equals(namespace));
-        if (absent) {
-            terminal.note("there is no namespace " + namespace
-                    + " in which you have a permission; namespace list shows the ids");
-        }
-        return absent;
-    }
 }

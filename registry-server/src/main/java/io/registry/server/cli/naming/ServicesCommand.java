@@ -43,7 +43,7 @@ public final class ServicesCommand implements Subcommand {
                 .with("search", search);
         RemoteServer remote = server.connect(terminal);
         List<JsonNode> rows = remote.list(call, row -> row, row -> row.path("service"));
-        if (rows.isEmpty() && ServiceCommand.isAbsent(terminal, remote, namespace.get(terminal))) {
+        if (rows.isEmpty() && namespace.isAbsent(terminal, remote)) {
             return 1;
         }
         format.print(

@@ -205,7 +205,7 @@ public final class TrafficCommands {
             RemoteServer server = options.connect(terminal);
             List<JsonNode> rules =
                     server.list(about(terminal, "GET", PATH + "/list"), row -> row, TrafficCommands::scope);
-            if (rules.isEmpty() && ServiceCommand.isAbsent(terminal, server, namespace.get(terminal))) {
+            if (rules.isEmpty() && namespace.isAbsent(terminal, server)) {
                 return 1;
             }
             format.print(

@@ -5,6 +5,8 @@ import io.registry.server.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** A command failed. The message is written for the operator. */
 public final class CommandFailure extends IOException {
@@ -15,6 +17,18 @@ public final class CommandFailure extends IOException {
 
     public CommandFailure(String message) {
         super(message);
+    }
+
+    /** Fails if the envelope of an answer from all members names one that is missing. */
+    public static void requireAllMembers(JsonNode envelope) throws CommandFailure {
+        List<String> missing = envelope.path("unreachable")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new CommandFailure("the clients of " + String.join(", ", missing)
+                    + " are unknown (expected: an answer from every member, and none of an older version)");
+        }
     }
 
     /** Describes any failure of a command in one line. */

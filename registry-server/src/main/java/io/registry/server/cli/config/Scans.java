@@ -1,0 +1,38 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.cli.shell.CommandFailure;
+import io.registry.server.cli.shell.Progress;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteServer;
+import java.io.IOException;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+
+/** Follows a walk over entries, which the server answers in parts. */
+final class Scans {
+
+    private Scans() {}
+
+    /** Passes on each row, and returns the number of entries that the server has looked at. */
+    static int follow(RemoteServer server, Call call, Progress progress, Consumer<JsonNode> rows)
+            throws IOException, InterruptedException {
+        int entries = 0;
+        String cursor = "";
+        try (progress) {
+            do {
+                JsonNode answer = server.envelope(cursor.isEmpty() ? call : call.with("cursor", cursor));
+                CommandFailure.requireAllMembers(answer);
+                JsonNode part = answer.path("data");
+                if (!part.path("rows").isArray()) {
+                    throw new CommandFailure(CommandFailure.NO_REGISTRY);
+                }
+                part.path("rows").forEach(rows);
+                entries += part.path("entries").asInt(0);
+                progress.show(entries + " entries");
+                cursor = Json.text(part, "cursor");
+            } while (!cursor.isEmpty());
+        }
+        return entries;
+    }
+}

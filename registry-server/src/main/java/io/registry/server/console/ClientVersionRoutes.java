@@ -1,0 +1,183 @@
+package io.registry.server.console;
+
+import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
+import io.registry.api.model.ServiceKey;
+import io.registry.distro.model.ClientId;
+import io.registry.server.auth.AccessPolicy;
+import io.registry.server.auth.Grant;
+import io.registry.server.auth.Resource;
+import io.registry.server.core.Core;
+import io.registry.server.core.client.ConnectionDetails;
+import io.registry.server.core.client.EurekaMark;
+import io.registry.server.core.command.ClientCatalog;
+import io.registry.server.core.config.ConfigNames;
+import io.registry.server.core.push.ConfigListeners;
+import io.registry.server.core.push.HttpSubscriptions;
+import io.registry.server.diagnostics.ApplicationNames;
+import io.registry.server.diagnostics.Providers;
+import io.registry.server.http.Access;
+import io.registry.server.http.HttpCall;
+import io.registry.server.http.Operation;
+import io.registry.server.http.Param;
+import io.registry.server.http.RecordJson;
+import io.registry.server.http.Response;
+import io.registry.server.http.Routes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v3/admin/core/clients}: which applications run which version of a client, on all members. */
+final class ClientVersionRoutes {
+
+    /** Clients choose their names and versions. */
+    private static final int ROWS_MAX = 10_000;
+
+    private static final int ADDRESSES_MAX = 10;
+
+    private static final Param<String> NAMESPACE = Param.text(
+                    "namespaceId", "Only clients that use something in this namespace.")
+            .map(ConfigNames::namespace);
+
+    private record Query(@Nullable String namespace, List<Grant> readable) {
+
+        boolean shows(Resource resource) {
+            return (namespace == null || namespace.equals(resource.namespace()))
+                    && readable.stream().anyMatch(grant -> grant.covers(resource));
+        }
+    }
+
+    /**
+     * The clients with one application, version and protocol. The first two are empty if they are unknown.
+     *
+     * @param count of connections; over HTTP, of addresses
+     * @param addresses the first ten
+     */
+    private record ClientVersion(
+            String application, String version, String protocol, int count, List<String> addresses) {
+
+        static final Comparator<ClientVersion> ORDER = Comparator.comparing(ClientVersion::application)
+                .thenComparing(ClientVersion::version)
+                .thenComparing(ClientVersion::protocol);
+
+        static ClientVersion of(String application, String version, String protocol, String address) {
+            return new ClientVersion(
+                    Consumers.truncate(application),
+                    Consumers.truncate(version),
+                    protocol,
+                    1,
+                    List.of(Consumers.truncate(address)));
+        }
+
+        ClientVersion plus(ClientVersion other) {
+            List<String> first = Stream.concat(addresses.stream(), other.addresses.stream())
+                    .distinct()
+                    .sorted()
+                    .limit(ADDRESSES_MAX)
+                    .toList();
+            return new ClientVersion(application, version, protocol, count + other.count, first);
+        }
+    }
+
+    private record Part(List<ClientVersion> rows) {}
+
+    private final Core core;
+    private final HttpSubscriptions subscriptions;
+    private final ConfigListeners.Polls polls;
+    private final AccessPolicy policy;
+    private final Function<Query, ClusterCalls.Results<Part>> parts;
+
+    ClientVersionRoutes(Core core, ConsoleFeature.Sources sources, ClusterCalls cluster, AccessPolicy policy) {
+        this.core = core;
+        this.subscriptions = sources.subscriptions();
+        this.polls = sources.polls();
+        this.policy = policy;
+        parts = cluster.define("clients", Query.class, Part.class, this::local);
+    }
+
+    void addTo(Routes routes) {
+        routes.under("/v3/admin/core", Access.ANY_USER)
+                .get(
+                        "/clients",
+                        Operation.of(
+                                        "Counts clients by application and version: those that register, subscribe or listen"
+                                                + " to something that you may read.",
+                                        routes.limitedAcrossMembers(this::list))
+                                .params(NAMESPACE)
+                                .returns(ClientVersion[].class));
+    }
+
+    private Response list(HttpCall call) {
+        Query query = new Query(call.params().get(NAMESPACE), policy.readable(call.caller()));
+        ClusterCalls.Results<Part> results = parts.apply(query);
+        // Every member knows these, and none keeps their versions.
+        Stream<ClientVersion> beating = services(query).stream()
+                .flatMap(service -> core.clientCatalog().publishedIn(service).stream())
+                .filter(each -> each.instance().ephemeral() && !ClientCatalog.isConnection(each.client()))
+                .map(each ->
+                        ClientVersion.of(ApplicationNames.inferred(each), "", "http", EurekaMark.ipOf(each.instance())))
+                .distinct();
+        return RecordJson.success(
+                summed(Stream.concat(
+                        results.byMember().values().stream().flatMap(part -> part.rows().stream()), beating)),
+                results.unreachable());
+    }
+
+    private List<ServiceKey> services(Query query) {
+        return core.local().services().services().stream()
+                .filter(service -> query.shows(Resource.of(service)))
+                .toList();
+    }
+
+    private Part local(Query query) {
+        Applications names = new Applications(core, query.readable());
+        Providers providers = new Providers(services(query), core.clientCatalog());
+        Stream<ClientVersion> connected = core.clients().connections().entrySet().stream()
+                .flatMap(each -> ofConnection(each.getKey(), each.getValue(), query, providers, names).stream());
+        Stream<ClientVersion> subscribed = subscriptions.all().stream()
+                .filter(each -> query.shows(Resource.of(each.service())))
+                .map(HttpSubscriptions.Subscription::endpoint)
+                .map(each -> ClientVersion.of(names.at(each.app(), each.ip()), each.agent(), "http", each.ip()));
+        Stream<ClientVersion> polling = polls.clients(key -> query.shows(Resource.of(key)))
+                .map(each -> ClientVersion.of(
+                        names.at(each.application(), each.address()), each.version(), "http", each.address()));
+        return new Part(summed(
+                Stream.concat(connected, Stream.concat(subscribed, polling).distinct())));
+    }
+
+    private Optional<ClientVersion> ofConnection(
+            ClientId id, ConnectionDetails connection, Query query, Providers providers, Applications names) {
+        Providers.Provider provider = providers.registeredBy(id.value(), null);
+        if (provider == null
+                && !query.shows(Resource.EVERYTHING)
+                && core.pushes()
+                        .subscriptions(id, service -> query.shows(Resource.of(service)))
+                        .isEmpty()
+                && core.configListeners().entries(id).stream().noneMatch(key -> query.shows(Resource.of(key)))) {
+            return Optional.empty();
+        }
+        String address = connection.address().apparent();
+        String name = provider == null
+                ? names.at(connection.appName(), address, connection.address().declared())
+                : Applications.shown(connection.appName(), ApplicationNames.inferred(provider.main()));
+        return Optional.of(ClientVersion.of(name, connection.version(), "grpc", address));
+    }
+
+    private static List<ClientVersion> summed(Stream<ClientVersion> clients) {
+        Map<ClientVersion, ClientVersion> rows = new TreeMap<>(ClientVersion.ORDER);
+        clients.forEach(each -> {
+            rows.merge(each, each, ClientVersion::plus);
+            if (rows.size() > ROWS_MAX) {
+                throw new RegistryException(
+                        ErrorCode.OVER_LIMIT,
+                        "applications and versions: too many (expected: at most " + ROWS_MAX + "; name a namespace)");
+            }
+        });
+        return List.copyOf(rows.values());
+    }
+}
