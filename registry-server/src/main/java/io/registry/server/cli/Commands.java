@@ -12,8 +12,12 @@ import io.registry.server.cli.config.EntryCommand;
 import io.registry.server.cli.config.FolderCommand;
 import io.registry.server.cli.config.GrayCommand;
 import io.registry.server.cli.config.GrepCommand;
+import io.registry.server.cli.config.HistoryCommand;
 import io.registry.server.cli.config.ListCommand;
 import io.registry.server.cli.config.PullCommand;
+import io.registry.server.cli.config.RewindCommand;
+import io.registry.server.cli.config.RollbackCommand;
+import io.registry.server.cli.config.UndoCommand;
 import io.registry.server.cli.naming.DrainCommand;
 import io.registry.server.cli.naming.ExplainCommand;
 import io.registry.server.cli.naming.InstanceCommand;
@@ -118,8 +122,10 @@ public final class Commands {
                                 row("edit", EditCommand.class),
                                 row("delete", EntryCommand.Delete.class),
                                 row("listeners", GrayCommand.ListListeners.class),
-                                row("history", EntryCommand.History.class),
-                                row("rollback", EntryCommand.Rollback.class),
+                                row("history", HistoryCommand.class),
+                                row("rollback", RollbackCommand.class),
+                                row("undo", UndoCommand.class),
+                                row("rewind", RewindCommand.class),
                                 group(
                                         "gray",
                                         "Releases a new version of an entry to some clients first.",

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -527,6 +528,90 @@ class ConfigCommandsTest {
         String undo = "registry config undo " + id + " -n " + shell.namespace() + " --server " + SERVER.address();
         assertThat(applied.path("undo").asString()).isEqualTo(undo);
         assertThat(ended.err()).contains(undo).doesNotContain("parts");
+    }
+
+    @Test
+    void aCommitIsShownAsOneChangeAndUndone() throws IOException {
+        publish("a", "password: one\nsize: 1\n");
+        publish("gone", "size: 1\n");
+        file("G/a", "password: two\nsize: 2\n");
+        file("G/new", "unmasked: two\n");
+        String id = json(shell.ok("config apply --prune --yes --json", folder))
+                .at("/changeSets/0")
+                .asString();
+
+        assertThat(history("G/a").get(0)).contains(id + " (3 entries)");
+        assertThat(shell.ok("config history --set", id)).contains("G/a", "G/new", "G/gone");
+        assertThat(shell.ok("config history G/a --diff"))
+                .contains("-size: 1", "+size: 2")
+                .doesNotContain("two");
+        JsonNode row = json(shell.ok("config history G/a --diff --show-secrets --json"))
+                .get(0);
+        assertThat(row.toString())
+                .contains("\"opType\":\"U\"", "+password: two")
+                .doesNotContain("tenant");
+        assertThat(shell.run("config rollback G/a --dry-run").is(0).err()).contains("config undo " + id);
+        assertThat(shell.ok("config undo --dry-run", id))
+                .contains("-size: 2", "+size: 1", "G/new: deleted", "+++ b/G/gone")
+                .doesNotContain("two");
+        assertThat(shell.ok("config get G/a")).contains("two");
+
+        JsonNode undone = json(shell.ok("config undo --wait --json", id));
+
+        assertThat(undone.at("/wait/taken").asBoolean()).isTrue();
+        assertThat(undone.findValuesAsString("action")).containsExactly("updated", "deleted", "created");
+        assertThat(shell.ok("config get G/a")).contains("one");
+        assertThat(shell.ok("config undo", id)).startsWith("already undone");
+        publish("gone", "edited");
+        assertThat(shell.run("config undo", undone.at("/changeSets/0").asString())
+                        .is(2)
+                        .err())
+                .contains("G/gone: changed since");
+        shell.run("config get G/new").is(1);
+    }
+
+    @Test
+    void aRollbackWithoutAVersionUndoesTheLatestChangeButNoCreation() {
+        assertThat(shell.run("config history G/a").is(1).err()).contains("no such entry");
+        assertThat(shell.run("config rollback G/a").is(2).err()).contains("no such entry");
+        publish("a", "size: 1\n");
+        assertThat(shell.run("config rollback G/a").is(2).err())
+                .contains("config delete G/a --heal -n " + shell.namespace() + " --server " + SERVER.address());
+        publish("a", "size: 2\n");
+
+        assertThat(shell.ok("config rollback G/a --dry-run")).endsWith("-size: 2\n+size: 1\nwould roll back G/a\n");
+        assertThat(json(shell.ok("config rollback G/a --wait --json")).toString())
+                .contains("\"result\":\"rolled back\"", "+size: 1", "\"taken\":true");
+        assertThat(shell.ok("config get G/a")).isEqualTo("size: 1\n");
+
+        shell.ok("config put G/cipher-aes-a --text=first");
+        shell.ok("config put G/cipher-aes-a --text=second");
+        assertThat(shell.ok("config rollback G/cipher-aes-a") + shell.ok("config history G/cipher-aes-a --diff"))
+                .doesNotContain("first", "second");
+    }
+
+    @Test
+    void aRewindShowsItsPlanAndAsks() {
+        publish("a", "size: 1\n");
+        long then =
+                json(shell.ok("config history G/a --json")).at("/0/modifyTime").asLong();
+        Await.until("the clock advances", Duration.ofSeconds(10), () -> System.currentTimeMillis() > then);
+        publish("a", "size: 2\n");
+        publish("new", "size: 2\n");
+        String rewind = "config rewind " + Instant.ofEpochMilli(then);
+
+        assertThat(shell.ok(rewind + " --dry-run --diff")).contains("+size: 1", "G/new: deleted", "would rewind");
+        assertThat(shell.run(rewind).is(2).err()).contains("--yes");
+        shell.atTerminal("n\n", rewind).is(2);
+        assertThat(shell.run("config rewind 9999-01-01T00:00").is(2).err()).contains("TIME: 9999");
+        assertThat(shell.run("config rewind 9999d --yes").is(2).err()).contains("incomplete");
+        assertThat(shell.run(rewind + " -n nobody-made-it").is(2).err()).contains("nobody has created");
+        assertThat(shell.ok("config get G/a")).isEqualTo("size: 2\n");
+
+        assertThat(json(shell.ok(rewind + " --yes --wait --json")).findValuesAsString("action"))
+                .containsExactly("change", "delete");
+        assertThat(shell.ok("config get G/a")).isEqualTo("size: 1\n");
+        assertThat(shell.ok(rewind)).startsWith("unchanged");
     }
 
     /** The limits are those of a cluster that is not finalized, and of a plan with too many bytes. */

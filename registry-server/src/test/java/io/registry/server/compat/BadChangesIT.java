@@ -216,6 +216,18 @@ class BadChangesIT {
     }
 
     @Test
+    void theUndoingOfACommitHeals(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("shop.yaml"), text(0, "http://undone"));
+        Files.writeString(folder.resolve("b.yaml"), "b: undone");
+        String said = shell.run("config apply -g DEFAULT_GROUP", folder).is(0).err();
+        Await.until("failing calls", SOON, () -> applications.stream().noneMatch(each -> answers(each, "partner 100")));
+
+        shell.ok(said.substring(said.indexOf("config undo")).strip());
+
+        awaitHealed();
+    }
+
+    @Test
     void theGuidesScriptStopsBadTextsAtOneInstanceAndPromotesAGoodOne(@TempDir Path directory) throws IOException {
         String page = Files.readString(Path.of("..", "docs", "gray-releases.md"));
         int from = page.indexOf("```sh\n") + "```sh\n".length();
@@ -373,8 +385,7 @@ class BadChangesIT {
     private void goBackByCommand(Change change) {
         shell.ok(
                 switch (change) {
-                    case EDIT ->
-                        "config rollback " + ENTRY + " " + versions(ENTRY).get(0);
+                    case EDIT -> "config rollback " + ENTRY;
                     case NEW_ENTRY -> "config delete " + NEW_ENTRY + " --heal";
                     case GRAY_RELEASE -> "config gray stop " + ENTRY + " canary";
                 });
@@ -439,6 +450,7 @@ class BadChangesIT {
             }
             member.restart();
             assertThat(alone.ok("config get", ENTRY)).isEqualTo("\n" + GOOD);
+            assertThat(alone.run("config rollback", ENTRY).is(2).err()).contains("only a part of a rollback");
             alone.ok("config rollback", ENTRY, "2");
             assertThat(alone.ok("config get", ENTRY)).isEqualTo(GOOD);
             assertThat(alone.ok("config history", ENTRY)).doesNotContain("of 2");

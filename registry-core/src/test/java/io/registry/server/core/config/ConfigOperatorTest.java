@@ -114,6 +114,40 @@ class ConfigOperatorTest {
     }
 
     @Test
+    void aRollbackEncryptsATextFromBeforeTheEncryption() {
+        ConfigKey key = new ConfigKey("", "G", "cipher-aes-a");
+        await(configuration.publish(ALICE, key, text("secret"), ""));
+        ConfigOperator encrypting = operator(log, new Reversing());
+        await(encrypting.publish(ALICE, key, text("later"), ""));
+
+        await(encrypting.history().rollBack(ALICE, history.versions(key).get(0), null, ""));
+
+        assertThat(Objects.requireNonNull(configuration.get(key)).text()).isEqualTo("terces");
+    }
+
+    private static final class Reversing implements TextCipher {
+        @Override
+        public String newDataKey() {
+            return "key";
+        }
+
+        @Override
+        public boolean isDataKey(String dataKey) {
+            return dataKey.equals("key");
+        }
+
+        @Override
+        public String encrypt(String dataKey, String text) {
+            return new StringBuilder(text).reverse().toString();
+        }
+
+        @Override
+        public @Nullable String decrypt(String dataKey, String text) {
+            return isDataKey(dataKey) ? encrypt(dataKey, text) : null;
+        }
+    }
+
+    @Test
     void aRewindStoresNoInterimTextAndSparesDubbosEntries() {
         ConfigOperator member = member(FeatureLevel.VERSION_2_0, 30, 0);
         write(member, "good 1P1");
@@ -315,6 +349,10 @@ class ConfigOperatorTest {
     }
 
     private ConfigOperator operator(PersistentLog through) {
+        return operator(through, null);
+    }
+
+    private ConfigOperator operator(PersistentLog through, @Nullable TextCipher cipher) {
         return new ConfigOperator(
                 store,
                 through,
@@ -323,7 +361,7 @@ class ConfigOperatorTest {
                 () -> true,
                 new ConfigOperator.Limits(2 << 20, 10, new HistoryOperator.Limits(30, Duration.ofHours(1), 1 << 20)),
                 ConfigOperator.TextCheck.NONE,
-                null);
+                cipher);
     }
 
     private static ConfigOperator.Draft text(String text) {

@@ -156,13 +156,14 @@ final class RollbackRoutes {
         return Operation.of(
                         "Shows what taking a namespace back to a point in time would do.",
                         routes.limited(this::preview))
-                .params(NAMESPACE, AT, VersionRoutes.PAGING)
+                .params(NAMESPACE, AT, VersionRoutes.PAGING, ConfigParams.CONSISTENT)
                 .params(FILTERS)
                 .returns(RewindReport.class);
     }
 
     private Response preview(HttpCall call) {
         Params params = unfiltered(call);
+        ConfigParams.catchUpIfAsked(call, calls.configuration());
         Rewind plan = history.preview(params.get(NAMESPACE), params.get(AT));
         return RecordJson.success(
                 RewindReport.preview(plan, history.grayReleasesAfter(plan), params.get(VersionRoutes.PAGING)));

@@ -2,6 +2,7 @@ package io.registry.server.cli.config;
 
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Durations;
+import io.registry.server.cli.shell.Format;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
@@ -94,6 +95,21 @@ final class ChangeWait {
             return report(terminal, named, settled, result.putObject("wait"));
         } catch (RemoteException e) {
             throw new CommandFailure("the change was made, but the wait has failed: " + CommandFailure.ofCall(e));
+        }
+    }
+
+    /** Prints a line and waits, or waits and prints the result as JSON. Returns the exit code. */
+    int report(Terminal terminal, Format format, ObjectNode result, String line, boolean named)
+            throws IOException, InterruptedException {
+        if (!format.isJson()) {
+            terminal.print(line);
+        }
+        try {
+            return await(terminal, named, result);
+        } finally {
+            if (format.isJson()) {
+                terminal.printJson(result);
+            }
         }
     }
 

@@ -3,7 +3,6 @@ package io.registry.server.cli.config;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Format;
-import io.registry.server.cli.shell.Table;
 import io.registry.server.cli.shell.Terminal;
 import io.registry.server.cli.shell.UsageError;
 import io.registry.server.core.config.ConfigNames;
@@ -12,7 +11,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
-import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -121,7 +119,9 @@ public abstract class EntryCommand extends ConfigCommand {
         return 1;
     }
 
-    @Command(description = {"Prints the text of an entry.", "Exits with 1 if there is none."})
+    @Command(
+            description = {"Prints the text of an entry.", "Exits with 1 if there is none."},
+            footer = "registry config get -n prod ORDERS/orders.yaml")
     public static final class Get extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -132,7 +132,9 @@ public abstract class EntryCommand extends ConfigCommand {
         }
     }
 
-    @Command(description = "Creates or replaces an entry.")
+    @Command(
+            description = "Creates or replaces an entry.",
+            footer = "registry config put -n prod ORDERS/orders.yaml orders.yaml --wait")
     public static final class Put extends EntryCommand {
 
         @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
@@ -176,8 +178,11 @@ public abstract class EntryCommand extends ConfigCommand {
             draft.check(before, !syntax.off, terminal);
             wait.expect(List.of(new ListenerWatch(store, key, null, now -> now != null && draft.hasTextOf(now))));
             boolean written = !draft.matches(before) && store.put(draft, before);
-            reportEdit(terminal, store, key, written, before == null ? "created" : "updated");
-            return wait.await(terminal, false);
+            if (written) {
+                GrayWarnings.of(terminal, store, key).unreached(key);
+            }
+            String result = !written ? "unchanged" : before == null ? "created" : "updated";
+            return wait.report(terminal, format, json(key, result), result + " " + Entry.name(key), false);
         }
     }
 
@@ -185,7 +190,8 @@ public abstract class EntryCommand extends ConfigCommand {
             description = {
                 "Deletes an entry, and stops its gray releases. Its versions stay.",
                 "Exits with 1 if there is none, and no listener has a text of it."
-            })
+            },
+            footer = "registry config delete -n prod ORDERS/new-pool.yaml --heal")
     public static final class Delete extends EntryCommand {
 
         @Option(names = "--heal", description = "Also takes its values back from running Nacos clients.")
@@ -207,70 +213,23 @@ public abstract class EntryCommand extends ConfigCommand {
                 return report(terminal, key, true, "deleted");
             }
             GrayWarnings warnings = GrayWarnings.of(terminal, store, key);
+            boolean unhealed = !heals && retries(store, key);
             boolean written = store.delete(key, before, heals);
+            if (unhealed) {
+                terminal.note(Entry.name(key) + ": a Nacos client whose refresh fails keeps its values; to take them"
+                        + " back, roll the deletion back, and delete with --heal");
+            }
             warnings.stopped(key);
             return report(terminal, key, written, "deleted");
         }
-    }
 
-    @Command(description = "Lists the changes of an entry, the newest first.")
-    public static final class History extends EntryCommand {
-
-        private static final Map<String, String> CHANGES = Map.of("I", "created", "U", "updated", "D", "deleted");
-        private static final Map<String, String> GRAY_CHANGES = Map.of("I", "started", "U", "updated", "D", "ended");
-
-        private static String change(JsonNode row) {
-            String kind = Json.text(row, "opType").strip();
-            String release = Json.text(row, "grayName");
-            return release.isEmpty()
-                    ? CHANGES.getOrDefault(kind, "")
-                    : "gray " + release + " " + GRAY_CHANGES.getOrDefault(kind, "");
-        }
-
-        @Override
-        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            ConfigKey key = key(terminal);
-            ConfigClient client = store(terminal).client();
-            format.print(
-                    terminal,
-                    client.versions(client.place(key)).stream().map(Entry::json).toList(),
-                    new Table()
-                            .column("VERSION", "/id")
-                            .timeColumn("TIME", "/modifyTime")
-                            .column("CHANGE", History::change)
-                            .column("USER", "/srcUser")
-                            .column("ADDRESS", "/srcIp")
-                            .column(
-                                    "MESSAGE",
-                                    row -> Json.text(row, "message")
-                                            .lines()
-                                            .findFirst()
-                                            .orElse("")));
-            return 0;
-        }
-    }
-
-    @Command(
-            description = {
-                "Takes an entry back to before an update or deletion.",
-                "With the version of its creation, it gets its first text."
-            })
-    public static final class Rollback extends EntryCommand {
-
-        @Parameters(index = "1", paramLabel = "VERSION", description = "As config history lists it.")
-        private long version;
-
-        @Mixin
-        Message message = new Message();
-
-        @Override
-        public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
-            ConfigKey key = key(terminal);
-            EntryStore store = storeToChange(terminal, message.text);
-            Entry before = store.read(key);
-            JsonNode past = store.client().version(store.client().place(key), version);
-            boolean written = store.rollBack(key, before, new Entry(past));
-            return reportEdit(terminal, store, key, written, "rolled back");
+        private static boolean retries(EntryStore store, ConfigKey key) throws InterruptedException {
+            try {
+                return Listeners.of(store, key, "").has(ListenerState.RETRYING);
+            } catch (RemoteException e) {
+                // This only decides on a hint.
+                return false;
+            }
         }
     }
 }

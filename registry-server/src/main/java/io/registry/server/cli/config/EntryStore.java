@@ -10,6 +10,7 @@ import io.registry.server.core.config.ConfigOperator;
 import io.registry.server.core.config.Heal;
 import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
+import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.http.EntryName;
 import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
@@ -48,7 +49,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
     static final Duration ROLLBACK_MAX = Duration.ofSeconds(25);
 
     private static final String UNFINISHED =
-            "the text of the first write works, and the same command finishes the rollback";
+            "its interim text stays, and the same command finishes the rollback, if it names the version";
 
     interface Read<T> {
         T get() throws RemoteException, InterruptedException;
@@ -170,7 +171,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
                 before,
                 call,
                 Heal.ALWAYS,
-                now -> now != null && now.md5().equals(version.md5()));
+                now -> now != null && now.text().equals(version.text()));
     }
 
     /** Returns a gray release, or null. */
@@ -273,7 +274,7 @@ record EntryStore(ConfigClient client, Terminal terminal, String message) {
     private boolean isBetweenWrites(ConfigKey key) throws RemoteException, InterruptedException {
         return retrying(() -> client.versions(client.place(key))).stream()
                 .limit(1)
-                .anyMatch(last -> last.field("message").startsWith(Heal.message(1, "")));
+                .anyMatch(last -> last.field("message").startsWith(TwoWrites.FIRST));
     }
 
     void report(String prefix, JsonNode result) {

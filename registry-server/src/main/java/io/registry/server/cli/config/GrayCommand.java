@@ -68,13 +68,10 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    final int report(Terminal terminal, ConfigKey key, String release, boolean written, String what) {
-        String result = written ? what : "unchanged";
-        format.print(
-                terminal,
-                json(key, result).put("grayName", release),
-                result + " " + release + " of " + Entry.name(key));
-        return 0;
+    final int report(Terminal terminal, ConfigKey key, String release, String result, ChangeWait wait)
+            throws IOException, InterruptedException {
+        String line = result + " " + release + " of " + Entry.name(key);
+        return wait.report(terminal, format, json(key, result).put("grayName", release), line, false);
     }
 
     private static int absent(Terminal terminal, ConfigKey key, String release) {
@@ -149,7 +146,9 @@ public abstract class GrayCommand extends EntryCommand {
                 .collect(Collectors.joining(","));
     }
 
-    @Command(description = "Lists the gray releases of a namespace, or of an entry.")
+    @Command(
+            description = "Lists the gray releases of a namespace, or of an entry.",
+            footer = "registry config gray list -n prod")
     public static final class ListAll extends ConfigCommand {
 
         @Parameters(arity = "0..1", paramLabel = "ENTRY", description = "DATA-ID, or GROUP/DATA-ID.")
@@ -179,7 +178,9 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    @Command(description = {"Prints the text of a gray release.", NONE})
+    @Command(
+            description = {"Prints the text of a gray release.", NONE},
+            footer = "registry config gray get ORDERS/orders.yaml canary")
     public static final class Text extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)
@@ -193,7 +194,9 @@ public abstract class GrayCommand extends EntryCommand {
         }
     }
 
-    @Command(description = "Lists the listeners of an entry, and what each made of the text that is due to it.")
+    @Command(
+            description = "Lists the listeners of an entry, and what each made of the text that is due to it.",
+            footer = "registry config listeners -n prod ORDERS/orders.yaml")
     public static final class ListListeners extends GrayCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -205,7 +208,8 @@ public abstract class GrayCommand extends EntryCommand {
             description = {
                 "Gives a text to the clients that a rule chooses.",
                 "For a release that exists, the rule may be left out."
-            })
+            },
+            footer = "registry config gray start ORDERS/orders.yaml canary orders.yaml --percent 5 --wait")
     public static final class Start extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)
@@ -252,12 +256,14 @@ public abstract class GrayCommand extends EntryCommand {
             wait.expect(List.of(new ListenerWatch(store, key, rule, now -> now != null && draft.hasTextOf(now))));
             boolean written = store.putRelease(key, rule, draft.params(before), present, draft::matches);
             terminal.note(reach);
-            report(terminal, key, release, written, present == null ? "started" : "updated");
-            return wait.await(terminal, false);
+            return report(
+                    terminal, key, release, !written ? "unchanged" : present == null ? "started" : "updated", wait);
         }
     }
 
-    @Command(description = {"Gives a gray release another rule, wider or not. Its text stays.", NONE})
+    @Command(
+            description = {"Gives a gray release another rule, wider or not. Its text stays.", NONE},
+            footer = "registry config gray widen ORDERS/orders.yaml canary --percent 50 --wait")
     public static final class Widen extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)
@@ -290,12 +296,13 @@ public abstract class GrayCommand extends EntryCommand {
             wait.expect(List.of(new ListenerWatch(store, key, rule, now -> now != null && hasText.test(now))));
             boolean written = store.putRelease(key, rule, Map.of(), present, hasText);
             terminal.note(reach);
-            report(terminal, key, release, written, "updated");
-            return wait.await(terminal, false);
+            return report(terminal, key, release, written ? "updated" : "unchanged", wait);
         }
     }
 
-    @Command(description = {"Makes the text of a gray release the base text, and ends the release.", NONE})
+    @Command(
+            description = {"Makes the text of a gray release the base text, and ends the release.", NONE},
+            footer = "registry config gray promote ORDERS/orders.yaml canary")
     public static final class Promote extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)
@@ -334,11 +341,13 @@ public abstract class GrayCommand extends EntryCommand {
                         + " release includes every edit)");
             }
             GrayWarnings.of(terminal, store, key).unreached(key);
-            return report(terminal, key, release, true, "promoted");
+            return report(terminal, key, release, "promoted", new ChangeWait());
         }
     }
 
-    @Command(description = {"Ends a gray release, so that its clients go back.", NONE})
+    @Command(
+            description = {"Ends a gray release, so that its clients go back.", NONE},
+            footer = "registry config gray stop ORDERS/orders.yaml canary")
     public static final class Stop extends GrayCommand {
 
         @Parameters(index = "1", paramLabel = "NAME", description = NAME)
@@ -354,7 +363,12 @@ public abstract class GrayCommand extends EntryCommand {
             Entry present = store.read(key, release);
             return present == null
                     ? absent(terminal, key, release)
-                    : report(terminal, key, release, store.stop(key, present), "stopped");
+                    : report(
+                            terminal,
+                            key,
+                            release,
+                            store.stop(key, present) ? "stopped" : "unchanged",
+                            new ChangeWait());
         }
     }
 }

@@ -1,0 +1,69 @@
+package io.registry.server.cli.config;
+
+import io.registry.server.cli.shell.Printable;
+import io.registry.server.core.model.config.ConfigKey;
+import io.registry.server.remote.Call;
+import io.registry.server.remote.Entry;
+import io.registry.server.remote.RemoteException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the versions of entries, and shows their differences. */
+record Versions(EntryStore store, ShowSecrets secrets) {
+
+    static final String PATH = "v3/admin/cs/history";
+
+    /** Returns a version with the text that it holds. */
+    Entry held(ConfigKey key, long id) throws RemoteException, InterruptedException {
+        return new Entry(
+                EntryStore.retrying(() -> store.client().version(store.client().place(key), id)));
+    }
+
+    /** Returns a version with the texts before and after its change. */
+    Entry detail(ConfigKey key, long id) throws RemoteException, InterruptedException {
+        Call call = store.client().about("GET", PATH + "/detail", key).with("nid", id);
+        return new Entry(EntryStore.retrying(() -> store.server().call(call)));
+    }
+
+    /** Returns the {@link #detail} of each version of a change set that the caller may read. */
+    List<Entry> ofChangeSet(String namespace, String id) throws RemoteException, InterruptedException {
+        Call call = Call.get(PATH + "/changeSet").with("namespaceId", namespace).with("id", id);
+        return EntryStore.retrying(() -> store.server().list(call, Entry::new, Entry::id));
+    }
+
+    /** Shows what the change of a {@link #detail} has done, or what undoing it does. */
+    String difference(Entry detail, boolean undone) {
+        if (!detail.json().hasNonNull("updatedContent")) {
+            return line(detail.name(), "the text after this change is not recorded");
+        }
+        String before = detail.field("originalContent");
+        String after = detail.field("updatedContent");
+        boolean encrypted =
+                !(detail.field("originalEncryptedDataKey") + detail.field("updatedEncryptedDataKey")).isEmpty();
+        return difference(detail.key(""), encrypted, undone ? after : before, undone ? before : after);
+    }
+
+    /** Shows what happens if an entry gets the text that a version holds. Null stands for an absent entry. */
+    String difference(ConfigKey key, @Nullable Entry present, @Nullable Entry version) {
+        return difference(
+                key,
+                present != null && present.isEncrypted() || version != null && version.isEncrypted(),
+                present == null ? "" : present.text(),
+                version == null ? "" : version.text());
+    }
+
+    /** Masks can miss, so a deletion shows no text. */
+    private String difference(ConfigKey key, boolean encrypted, String before, String after) {
+        String name = Entry.name(key);
+        if (after.isEmpty() || before.equals(after)) {
+            return line(name, after.isEmpty() ? "deleted" : "the same text");
+        }
+        return encrypted || Draft.isSecret(key)
+                ? line(name, "another text, which is encrypted and not shown")
+                : UnifiedDiff.between(name, before, after, secrets);
+    }
+
+    private static String line(String name, String what) {
+        return Printable.line(name + ": " + what) + "\n";
+    }
+}
