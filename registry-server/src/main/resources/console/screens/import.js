@@ -165,9 +165,7 @@ function review(current, preview) {
     ),
     notice(changes ? 'plain' : 'good', [
       html`<span>${t(changes ? 'import.notYet' : 'import.nothing')}</span>`,
-      changes && mayChangeAny(chosenNamespace())
-        ? button(t('import.start'), () => start(current), 'primary')
-        : nothing,
+      changes && mayChangeAny(chosenNamespace()) ? button(t('import.start'), () => start(current), 'primary') : nothing,
     ]),
     syntaxFindings(preview),
     card(t(`import.${kind}`), kind === 'unreadable' ? files(unreadable) : entries(lists[kind], kind)),
