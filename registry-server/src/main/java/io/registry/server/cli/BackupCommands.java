@@ -60,7 +60,8 @@ abstract class BackupCommands implements Subcommand {
 
     @Command(
             description =
-                    "Saves the persistent state of a running cluster in a new file, or writes it to standard output.")
+                    "Saves the persistent state of a running cluster in a new file, or writes it to standard output.",
+            footer = "registry backup registry.backup")
     static final class Backup extends BackupCommands {
 
         @Option(names = "--allow-stale", description = "Also from a member that has no majority.")
@@ -172,7 +173,7 @@ abstract class BackupCommands implements Subcommand {
         }
     }
 
-    @Command(description = "Checks a backup, without a server.")
+    @Command(description = "Checks a backup, without a server.", footer = "registry verify-backup registry.backup")
     static final class Verify extends BackupCommands {
         @Override
         public int run(Terminal terminal) throws IOException {
@@ -181,7 +182,9 @@ abstract class BackupCommands implements Subcommand {
         }
     }
 
-    @Command(description = "Restores a backup into a new cluster, or after a confirmation into its own.")
+    @Command(
+            description = "Restores a backup into a new cluster, or after a confirmation into its own.",
+            footer = "registry restore --server 10.0.0.1:8848 registry.backup")
     static final class Restore extends BackupCommands {
 
         private static final String UNCONFIRMED = io.registry.server.storage.Restore.UNCONFIRMED;

@@ -456,7 +456,7 @@ public final class Commands {
         return CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF);
     }
 
-    private static CommandLine parser(List<String> words) {
+    static CommandLine parser(List<String> words) {
         return parser(root(), words)
                 // Picocli would refuse --text=--wait like --text --wait. UsageErrors tells them apart.
                 .setAllowOptionsAsOptionParameters(true)

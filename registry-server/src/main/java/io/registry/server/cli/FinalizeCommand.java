@@ -15,7 +15,8 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
         description =
-                "Ends an upgrade once all members run the new version. Afterwards, versions with a lower feature level cannot open the data.")
+                "Ends an upgrade once all members run the new version. Afterwards, versions with a lower feature level cannot open the data.",
+        footer = "registry upgrade finalize")
 final class FinalizeCommand implements Subcommand {
 
     @Mixin

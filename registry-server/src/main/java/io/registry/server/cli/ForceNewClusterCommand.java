@@ -18,7 +18,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Recovers from a lost majority, on a stopped survivor. */
-@Command(description = "Makes a stopped member the only one, after a majority was lost for good.")
+@Command(
+        description = "Makes a stopped member the only one, after a majority was lost for good.",
+        footer = "registry force-new-cluster ./data")
 final class ForceNewClusterCommand implements Subcommand {
 
     @Option(names = "--yes", description = "Does it. Without this, it shows what it would do.")

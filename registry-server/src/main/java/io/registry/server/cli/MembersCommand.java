@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import tools.jackson.databind.JsonNode;
 
-@Command(description = "Lists the members of the cluster.")
+@Command(description = "Lists the members of the cluster.", footer = "registry members --context prod")
 final class MembersCommand implements Subcommand {
 
     static final Call SUMMARY = Call.get("v3/admin/core/state/summary");

@@ -25,7 +25,8 @@ import tools.jackson.databind.JsonNode;
             "Prints the problems of a running cluster, worst first, and the state of an upgrade.",
             "Also prints the time of the latest scheduled backup, and when the certificate expires.",
             "Exits with 1 if one is worse than a notice, and with 2 if the server could not be asked."
-        })
+        },
+        footer = "registry status --context prod")
 final class StatusCommand implements Subcommand {
 
     private static final Call PROBLEMS = Call.get("v3/admin/core/state/problems");

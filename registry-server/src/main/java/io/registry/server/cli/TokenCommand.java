@@ -43,7 +43,9 @@ abstract class TokenCommand implements Subcommand {
         return server.call(call);
     }
 
-    @Command(description = "Creates an API token, and prints it this once. Needs a password.")
+    @Command(
+            description = "Creates an API token, and prints it this once. Needs a password.",
+            footer = "registry token create merge --owner ci --for 90d")
     static final class Create extends TokenCommand {
 
         @Parameters(paramLabel = "NAME", description = "What the token is for.")
@@ -70,7 +72,9 @@ abstract class TokenCommand implements Subcommand {
         }
     }
 
-    @Command(description = "Lists your API tokens; for an administrator, those of all users.")
+    @Command(
+            description = "Lists your API tokens; for an administrator, those of all users.",
+            footer = "registry token list")
     static final class ListAll extends TokenCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -95,7 +99,7 @@ abstract class TokenCommand implements Subcommand {
         }
     }
 
-    @Command(description = "Ends an API token.")
+    @Command(description = "Ends an API token.", footer = "registry token revoke merge --owner ci")
     static final class Revoke extends TokenCommand {
 
         @Parameters(paramLabel = "NAME", description = "As token list shows it.")

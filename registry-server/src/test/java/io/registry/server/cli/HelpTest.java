@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.server.testkit.SharedServer;
 import io.registry.server.testkit.TestServer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** How a newcomer finds a command, and where its options may stand. */
 @Tag("node")
@@ -56,6 +62,36 @@ class HelpTest {
     void aCommandThatDidNotRunDoesNotSucceed(String line) {
         assertThat(shell.run(line).is(2).err()).containsAnyOf("unknown option", "nothing was done");
         shell.run("config get a").is(1);
+    }
+
+    @Test
+    void everyCommandHasAnExampleThatItAccepts() {
+        Deque<CommandLine> commands =
+                new ArrayDeque<>(Commands.parser(List.of()).getSubcommands().values());
+        for (CommandLine command = commands.poll(); command != null; command = commands.poll()) {
+            commands.addAll(command.getSubcommands().values());
+            String name = command.getCommandSpec().qualifiedName();
+            String[] examples = command.getCommandSpec().usageMessage().footer();
+            if (command.getSubcommands().isEmpty()) {
+                assertThat(examples).as(name).isNotEmpty();
+                assertThat(shell.ok(name.replaceFirst("registry", "help"))).contains("\nExamples:\n  " + examples[0]);
+            }
+            for (String example : examples) {
+                List<String> words = Pattern.compile("\"[^\"]*\"|\\S+")
+                        .matcher(example)
+                        .results()
+                        .skip(1)
+                        .map(MatchResult::group)
+                        .toList();
+                List<CommandLine> named = Commands.parser(words)
+                        .parseArgs(words.toArray(String[]::new))
+                        .asCommandLineList();
+                assertThat(named.get(named.size() - 1).<Object>getCommand())
+                        .as(example)
+                        .hasSameClassAs(command.getCommand());
+                assertThat(example).startsWith("registry ").hasSizeLessThan(99);
+            }
+        }
     }
 
     @Test

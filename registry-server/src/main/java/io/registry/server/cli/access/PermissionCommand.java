@@ -68,7 +68,7 @@ public abstract class PermissionCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Lists the permissions of all roles.")
+    @Command(description = "Lists the permissions of all roles.", footer = "registry permission list")
     public static final class ListAll extends PermissionCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {

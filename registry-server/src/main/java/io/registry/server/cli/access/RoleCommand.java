@@ -28,7 +28,7 @@ public abstract class RoleCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Lists the roles, with their users.")
+    @Command(description = "Lists the roles, with their users.", footer = "registry role list")
     public static final class ListAll extends RoleCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -62,7 +62,7 @@ public abstract class RoleCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Takes a role from a user.")
+    @Command(description = "Takes a role from a user.", footer = "registry role unassign orders mei")
     public static final class Unassign extends RoleCommand {
 
         @Mixin

@@ -44,7 +44,7 @@ public abstract class UserCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Lists the users.")
+    @Command(description = "Lists the users.", footer = "registry user list")
     public static final class ListAll extends UserCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -83,14 +83,17 @@ public abstract class UserCommand extends AccessCommand {
                 server.loggedIn(user.name, password);
             } catch (RemoteException e) {
                 throw e.isDenial()
-                        ? new CommandFailure("user " + user.name
-                                + " exists already, with another password (expected: that one; user password changes it)")
+                        ? new CommandFailure(
+                                "user " + user.name
+                                        + " exists already, with another password (expected: that one; user password changes it)")
                         : e;
             }
         }
     }
 
-    @Command(description = "Changes your password; for an administrator, that of any local user.")
+    @Command(
+            description = "Changes your password; for an administrator, that of any local user.",
+            footer = "registry user password mei")
     public static final class Password extends UserCommand {
 
         @Mixin
@@ -107,7 +110,7 @@ public abstract class UserCommand extends AccessCommand {
         }
     }
 
-    @Command(description = "Deletes a user, and says what access remains.")
+    @Command(description = "Deletes a user, and says what access remains.", footer = "registry user delete mei")
     public static final class Delete extends UserCommand {
 
         @Parameters(paramLabel = "NAME", description = "As user list shows it.")

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(description = "Opens an entry in $VISUAL or $EDITOR, and saves it unless somebody else has changed it.")
+@Command(
+        description = "Opens an entry in $VISUAL or $EDITOR, and saves it unless somebody else has changed it.",
+        footer = "registry config edit -n prod ORDERS/orders.yaml -m \"longer timeout\"")
 public final class EditCommand extends EntryCommand {
 
     /** Of the data id, whose extension tells an editor the format. */

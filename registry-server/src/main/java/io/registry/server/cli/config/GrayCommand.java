@@ -195,7 +195,10 @@ public abstract class GrayCommand extends EntryCommand {
     }
 
     @Command(
-            description = "Lists the listeners of an entry, and what each made of the text that is due to it.",
+            description = {
+                "Lists the listeners of an entry, and what each made of the text that is due to it.",
+                "Exits with 1 if there is neither such an entry nor a listener."
+            },
             footer = "registry config listeners -n prod ORDERS/orders.yaml")
     public static final class ListListeners extends GrayCommand {
         @Override

@@ -153,7 +153,9 @@ public final class TrafficCommands {
         }
     }
 
-    @Command(description = "Replaces the rule of a service. Without options, it is exempt from the default.")
+    @Command(
+            description = "Replaces the rule of a service. Without options, it is exempt from the default.",
+            footer = "registry traffic set orders --nearby --warm-up 1m")
     public static final class SetRule extends ServiceCommand {
 
         @Mixin
@@ -169,7 +171,9 @@ public final class TrafficCommands {
         }
     }
 
-    @Command(description = "Removes the rule of a service. Exits with 1 if there is none.")
+    @Command(
+            description = "Removes the rule of a service. Exits with 1 if there is none.",
+            footer = "registry traffic unset orders")
     public static final class UnsetRule extends ServiceCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -216,7 +220,9 @@ public final class TrafficCommands {
         }
     }
 
-    @Command(description = "Replaces the rule for the services of a namespace that have none.")
+    @Command(
+            description = "Replaces the rule for the services of a namespace that have none.",
+            footer = "registry traffic set-default -n prod --nearby")
     public static final class SetDefault extends OfNamespace {
 
         @Mixin
@@ -232,7 +238,9 @@ public final class TrafficCommands {
         }
     }
 
-    @Command(description = "Removes the default rule of a namespace. Exits with 1 if there is none.")
+    @Command(
+            description = "Removes the default rule of a namespace. Exits with 1 if there is none.",
+            footer = "registry traffic unset-default -n prod")
     public static final class UnsetDefault extends OfNamespace {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {

@@ -31,7 +31,7 @@ public abstract class ZoneCommand implements Subcommand {
         return zone.path("networks").values().stream().map(JsonNode::asString).collect(Collectors.joining(","));
     }
 
-    @Command(description = "Lists the zones and their networks.")
+    @Command(description = "Lists the zones and their networks.", footer = "registry zone list")
     public static final class ListAll extends ZoneCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
@@ -44,7 +44,7 @@ public abstract class ZoneCommand implements Subcommand {
         }
     }
 
-    @Command(description = "Creates a zone, or replaces its networks.")
+    @Command(description = "Creates a zone, or replaces its networks.", footer = "registry zone put east 10.1.0.0/16")
     public static final class Put extends ZoneCommand {
 
         @Parameters(index = "0", paramLabel = "ZONE", description = "Its name.")
@@ -62,7 +62,7 @@ public abstract class ZoneCommand implements Subcommand {
         }
     }
 
-    @Command(description = "Deletes a zone. Exits with 1 if there is none.")
+    @Command(description = "Deletes a zone. Exits with 1 if there is none.", footer = "registry zone delete east")
     public static final class Delete extends ZoneCommand {
 
         @Parameters(paramLabel = "ZONE", description = "Its name.")
