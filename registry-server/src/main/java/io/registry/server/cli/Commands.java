@@ -1,30 +1,6 @@
 package io.registry.server.cli;
 
 import io.registry.api.error.RegistryException;
-import io.registry.server.cli.access.NamespaceCommand;
-import io.registry.server.cli.access.PermissionCommand;
-import io.registry.server.cli.access.RoleCommand;
-import io.registry.server.cli.access.UserCommand;
-import io.registry.server.cli.access.WhoamiCommand;
-import io.registry.server.cli.config.CompareCommand;
-import io.registry.server.cli.config.EditCommand;
-import io.registry.server.cli.config.EntryCommand;
-import io.registry.server.cli.config.FolderCommand;
-import io.registry.server.cli.config.GrayCommand;
-import io.registry.server.cli.config.GrepCommand;
-import io.registry.server.cli.config.HistoryCommand;
-import io.registry.server.cli.config.ListCommand;
-import io.registry.server.cli.config.PullCommand;
-import io.registry.server.cli.config.RewindCommand;
-import io.registry.server.cli.config.RollbackCommand;
-import io.registry.server.cli.config.UndoCommand;
-import io.registry.server.cli.naming.DrainCommand;
-import io.registry.server.cli.naming.ExplainCommand;
-import io.registry.server.cli.naming.InstanceCommand;
-import io.registry.server.cli.naming.InstancesCommand;
-import io.registry.server.cli.naming.ServicesCommand;
-import io.registry.server.cli.naming.TrafficCommands;
-import io.registry.server.cli.naming.ZoneCommand;
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Printable;
 import io.registry.server.cli.shell.ServerOptions;
@@ -36,6 +12,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -51,7 +28,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The table of commands. Picocli sees only the one that is named, since reading a class's annotations takes time. */
+/** The table of commands. Only the class of the one that is named is loaded, since each run starts a JVM. */
 public final class Commands {
 
     private static final int HELP_WIDTH = 100;
@@ -61,8 +38,13 @@ public final class Commands {
     private static final Set<String> SHARED_OPTIONS =
             Set.of("-n", "--namespace", "-g", "--group", "--server", "--user", "--token", "--ca-file", "--context");
 
-    /** {@code type} is null for a group of commands. */
-    private record Row(String name, @Nullable Class<? extends Subcommand> type, String summary, List<Row> members) {}
+    /** {@code type} names a {@link Subcommand} below this package, and is null for a group of commands. */
+    private record Row(String name, @Nullable String type, String summary, List<Row> members) {
+        Class<?> load() {
+            return Objects.requireNonNull(
+                    Class.forName(Commands.class.getModule(), Commands.class.getPackageName() + "." + type), type);
+        }
+    }
 
     /** The commands under one heading of the help. */
     private record Task(String heading, List<Row> rows) {}
@@ -84,130 +66,130 @@ public final class Commands {
         return List.of(
                 task(
                         "Look at services",
-                        row("services", ServicesCommand.class),
-                        row("instances", InstancesCommand.class),
-                        row("clients", ClientsCommand.class),
-                        row("explain", ExplainCommand.class)),
+                        row("services", "naming.ServicesCommand"),
+                        row("instances", "naming.InstancesCommand"),
+                        row("clients", "ClientsCommand"),
+                        row("explain", "naming.ExplainCommand")),
                 task(
                         "Control traffic",
-                        row("disable", InstanceCommand.Disable.class),
-                        row("enable", InstanceCommand.Enable.class),
-                        row("drain", DrainCommand.Drain.class),
-                        row("undrain", DrainCommand.Undrain.class),
+                        row("disable", "naming.InstanceCommand$Disable"),
+                        row("enable", "naming.InstanceCommand$Enable"),
+                        row("drain", "naming.DrainCommand$Drain"),
+                        row("undrain", "naming.DrainCommand$Undrain"),
                         group(
                                 "zone",
                                 "Defines zones by their networks.",
-                                row("list", ZoneCommand.ListAll.class),
-                                row("put", ZoneCommand.Put.class),
-                                row("delete", ZoneCommand.Delete.class)),
+                                row("list", "naming.ZoneCommand$ListAll"),
+                                row("put", "naming.ZoneCommand$Put"),
+                                row("delete", "naming.ZoneCommand$Delete")),
                         group(
                                 "traffic",
                                 "Sets the rules that keep calls in their zone and warm up new instances.",
-                                row("list", TrafficCommands.ListAll.class),
-                                row("show", TrafficCommands.Show.class),
-                                row("set", TrafficCommands.SetRule.class),
-                                row("unset", TrafficCommands.UnsetRule.class),
-                                row("set-default", TrafficCommands.SetDefault.class),
-                                row("unset-default", TrafficCommands.UnsetDefault.class))),
+                                row("list", "naming.TrafficCommands$ListAll"),
+                                row("show", "naming.TrafficCommands$Show"),
+                                row("set", "naming.TrafficCommands$SetRule"),
+                                row("unset", "naming.TrafficCommands$UnsetRule"),
+                                row("set-default", "naming.TrafficCommands$SetDefault"),
+                                row("unset-default", "naming.TrafficCommands$UnsetDefault"))),
                 task(
                         "Manage configuration and access",
                         group(
                                 "config",
                                 "Reads and writes configuration entries, one by one or as a folder.",
-                                row("list", ListCommand.class),
-                                row("grep", GrepCommand.class),
-                                row("compare", CompareCommand.class),
-                                row("get", EntryCommand.Get.class),
-                                row("put", EntryCommand.Put.class),
-                                row("edit", EditCommand.class),
-                                row("delete", EntryCommand.Delete.class),
-                                row("listeners", GrayCommand.ListListeners.class),
-                                row("history", HistoryCommand.class),
-                                row("rollback", RollbackCommand.class),
-                                row("undo", UndoCommand.class),
-                                row("rewind", RewindCommand.class),
+                                row("list", "config.ListCommand"),
+                                row("grep", "config.GrepCommand"),
+                                row("compare", "config.CompareCommand"),
+                                row("get", "config.EntryCommand$Get"),
+                                row("put", "config.EntryCommand$Put"),
+                                row("edit", "config.EditCommand"),
+                                row("delete", "config.EntryCommand$Delete"),
+                                row("listeners", "config.GrayCommand$ListListeners"),
+                                row("history", "config.HistoryCommand"),
+                                row("rollback", "config.RollbackCommand"),
+                                row("undo", "config.UndoCommand"),
+                                row("rewind", "config.RewindCommand"),
                                 group(
                                         "gray",
                                         "Releases a new version of an entry to some clients first.",
-                                        row("list", GrayCommand.ListAll.class),
-                                        row("get", GrayCommand.Text.class),
-                                        row("start", GrayCommand.Start.class),
-                                        row("widen", GrayCommand.Widen.class),
-                                        row("listeners", GrayCommand.ListListeners.class),
-                                        row("promote", GrayCommand.Promote.class),
-                                        row("stop", GrayCommand.Stop.class)),
-                                row("pull", PullCommand.class),
-                                row("diff", FolderCommand.Diff.class),
-                                row("apply", FolderCommand.Apply.class)),
+                                        row("list", "config.GrayCommand$ListAll"),
+                                        row("get", "config.GrayCommand$Text"),
+                                        row("start", "config.GrayCommand$Start"),
+                                        row("widen", "config.GrayCommand$Widen"),
+                                        row("listeners", "config.GrayCommand$ListListeners"),
+                                        row("promote", "config.GrayCommand$Promote"),
+                                        row("stop", "config.GrayCommand$Stop")),
+                                row("pull", "config.PullCommand"),
+                                row("diff", "config.FolderCommand$Diff"),
+                                row("apply", "config.FolderCommand$Apply")),
                         group(
                                 "namespace",
                                 "Creates, lists and deletes namespaces.",
-                                row("create", NamespaceCommand.Create.class),
-                                row("list", NamespaceCommand.ListAll.class),
-                                row("delete", NamespaceCommand.Delete.class)),
-                        row("whoami", WhoamiCommand.class),
+                                row("create", "access.NamespaceCommand$Create"),
+                                row("list", "access.NamespaceCommand$ListAll"),
+                                row("delete", "access.NamespaceCommand$Delete")),
+                        row("whoami", "access.WhoamiCommand"),
                         group(
                                 "user",
                                 "Creates, lists and deletes users, and changes passwords.",
-                                row("create", UserCommand.Create.class),
-                                row("list", UserCommand.ListAll.class),
-                                row("password", UserCommand.Password.class),
-                                row("delete", UserCommand.Delete.class)),
+                                row("create", "access.UserCommand$Create"),
+                                row("list", "access.UserCommand$ListAll"),
+                                row("password", "access.UserCommand$Password"),
+                                row("delete", "access.UserCommand$Delete")),
                         group(
                                 "role",
                                 "Gives roles to users, and takes them away.",
-                                row("assign", RoleCommand.Assign.class),
-                                row("list", RoleCommand.ListAll.class),
-                                row("unassign", RoleCommand.Unassign.class)),
+                                row("assign", "access.RoleCommand$Assign"),
+                                row("list", "access.RoleCommand$ListAll"),
+                                row("unassign", "access.RoleCommand$Unassign")),
                         group(
                                 "permission",
                                 "Grants, lists and revokes the permissions of roles.",
-                                row("grant", PermissionCommand.Grant.class),
-                                row("list", PermissionCommand.ListAll.class),
-                                row("revoke", PermissionCommand.Revoke.class)),
+                                row("grant", "access.PermissionCommand$Grant"),
+                                row("list", "access.PermissionCommand$ListAll"),
+                                row("revoke", "access.PermissionCommand$Revoke")),
                         group(
                                 "token",
                                 "Creates, lists and revokes API tokens.",
-                                row("create", TokenCommand.Create.class),
-                                row("list", TokenCommand.ListAll.class),
-                                row("revoke", TokenCommand.Revoke.class))),
+                                row("create", "TokenCommand$Create"),
+                                row("list", "TokenCommand$ListAll"),
+                                row("revoke", "TokenCommand$Revoke"))),
                 task(
                         "Run a cluster",
-                        row("members", MembersCommand.class),
-                        row("status", StatusCommand.class),
+                        row("members", "MembersCommand"),
+                        row("status", "StatusCommand"),
                         group(
                                 "upgrade",
                                 "Ends an upgrade, which can close the way back.",
-                                row("finalize", FinalizeCommand.class))),
+                                row("finalize", "FinalizeCommand"))),
                 task(
                         "Back up and recover",
-                        row("backup", BackupCommands.Backup.class),
-                        row("verify-backup", BackupCommands.Verify.class),
-                        row("restore", BackupCommands.Restore.class),
-                        row("force-new-cluster", ForceNewClusterCommand.class)),
+                        row("backup", "BackupCommands$Backup"),
+                        row("verify-backup", "BackupCommands$Verify"),
+                        row("restore", "BackupCommands$Restore"),
+                        row("force-new-cluster", "ForceNewClusterCommand")),
                 task(
                         "Move from Nacos, or back",
-                        row("import", TransferCommand.Import.class),
-                        row("export", TransferCommand.Export.class)),
+                        row("import", "TransferCommand$Import"),
+                        row("export", "TransferCommand$Export")),
                 task(
                         "Set up your shell",
                         group(
                                 "context",
                                 "Gives names to servers, and chooses the one to use.",
-                                row("set", ContextCommand.Define.class),
-                                row("use", ContextCommand.Use.class),
-                                row("list", ContextCommand.ListAll.class),
-                                row("delete", ContextCommand.Delete.class)),
-                        row("login", LoginCommand.In.class),
-                        row("logout", LoginCommand.Out.class),
-                        row("completion", Completion.class)));
+                                row("set", "ContextCommand$Define"),
+                                row("use", "ContextCommand$Use"),
+                                row("list", "ContextCommand$ListAll"),
+                                row("delete", "ContextCommand$Delete")),
+                        row("login", "LoginCommand$In"),
+                        row("logout", "LoginCommand$Out"),
+                        row("completion", "Commands$Completion")));
     }
 
     private static Row group(String name, String summary, Row... members) {
         return new Row(name, null, summary, List.of(members));
     }
 
-    private static Row row(String name, Class<? extends Subcommand> type) {
+    private static Row row(String name, String type) {
         return new Row(name, type, "", List.of());
     }
 
@@ -444,7 +426,7 @@ public final class Commands {
             for (Row row : task.rows()) {
                 String summary = row.type() == null
                         ? row.summary()
-                        : row.type().getAnnotation(Command.class).description()[0];
+                        : row.load().getAnnotation(Command.class).description()[0];
                 table.addRowValues(row.name(), summary);
             }
             list.append('\n').append(task.heading()).append(":\n").append(table);
@@ -467,7 +449,7 @@ public final class Commands {
     }
 
     private static CommandLine parser(Row row, List<String> words) {
-        CommandSpec spec = row.type() == null ? CommandSpec.create() : CommandSpec.forAnnotatedObject(row.type());
+        CommandSpec spec = row.type() == null ? CommandSpec.create() : CommandSpec.forAnnotatedObject(row.load());
         if (row.type() == null) {
             spec.usageMessage().description(row.summary());
         }
