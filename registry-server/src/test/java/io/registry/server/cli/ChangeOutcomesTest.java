@@ -1,5 +1,6 @@
 package io.registry.server.cli;
 
+import static java.net.http.HttpRequest.BodyPublishers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.api.ConfigService;
@@ -263,6 +264,20 @@ class ChangeOutcomesTest {
                     .contains(entry + ": 1 rejected", "to go back: registry config undo");
         }
         shell.ok("config apply --prune --yes --wait -g", group + "-other", files);
+
+        Http admin = SERVER.http();
+        Http stranger = admin.bearer(admin.newUser(group, "public:" + group + "-other:config/*", "r")
+                        .login(group, group))
+                .header("Content-Type", "application/json");
+        String batch = "/v3/admin/cs/config/listeners/batch?failing=true";
+        String name = "{\"groupName\":\"" + group + "\",\"dataId\":\"pool.yaml\"}";
+        assertThat(stranger.body(ofString("[]")).post(batch).data()).isEmpty();
+        stranger.body(ofString("[" + name + "]")).post(batch).expect(403);
+        assertThat(stranger.body(ofString("[" + (name + ",").repeat(2_500) + name + "]"))
+                        .post(batch)
+                        .expect(400)
+                        .body())
+                .contains("at most 2500 entries");
     }
 
     @Test

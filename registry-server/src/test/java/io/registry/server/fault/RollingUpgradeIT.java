@@ -3,6 +3,7 @@ package io.registry.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.registry.distro.model.NodeId;
+import io.registry.server.cli.Shell;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.compat.ReleasedServer;
 import io.registry.server.core.member.ClusterMember;
@@ -26,10 +27,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -116,6 +119,7 @@ class RollingUpgradeIT {
                 Answer early = calls.exchange(members.get(0), SETTLED, "POST", FINALIZE);
                 assertThat(early.status()).as(early.body()).isEqualTo(409);
                 awaitListeners(members);
+                applyFolder(members.get(0), directory.resolve("folder"));
                 upgraded.subList(1, 3).forEach(member -> roll.accept("upgrade", member));
                 roll.accept(EMPTYING, upgraded.get(0));
 
@@ -223,6 +227,17 @@ class RollingUpgradeIT {
                             .body()
                             .contains("unreachable"));
         }
+    }
+
+    /** The wait must hear the released members too. */
+    private static void applyFolder(String member, Path folder) throws IOException {
+        Files.createDirectory(folder);
+        Files.writeString(folder.resolve("a"), "a");
+        Files.writeString(folder.resolve("b"), "b");
+        Shell shell = new Shell(Map.of(ServerOptions.SERVER, member, ServerOptions.PASSWORD, Administrator.PASSWORD));
+
+        assertThat(shell.run("config apply --wait --group=FOLDER", folder).is(0).err())
+                .contains("in 2 parts");
     }
 
     private void assertServed(String text, List<String> members, Writers writers) {

@@ -90,7 +90,7 @@ public abstract class FolderCommand extends ConfigCommand {
             lines.accept(release.name() + ": "
                     + (deleted.contains(release.name())
                             ? "the deletion stops " + name
-                            : name + " is in force, so its clients do not get the file's text"));
+                            : name + " is in force, and its clients get its text instead"));
         }
         plan.strays.stream()
                 .map(ConfigKey::group)

@@ -1,8 +1,5 @@
 package io.registry.server.cli.shell;
 
-import java.io.IOException;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,19 +19,6 @@ public final class Progress implements AutoCloseable {
         this.terminal = terminal;
         this.what = what;
         this.drawnNanos = terminal.nanos();
-    }
-
-    /** Runs a task for many items at once, and counts them; see {@link Workers#each}. */
-    public <T> void each(Collection<T> items, Workers.Task<T> task) throws IOException, InterruptedException {
-        AtomicInteger done = new AtomicInteger();
-        try (Workers workers = new Workers()) {
-            workers.each(items, Math.min(items.size(), Workers.THREADS), item -> {
-                task.run(item);
-                show(done.incrementAndGet() + " of " + items.size());
-            });
-        } finally {
-            close();
-        }
     }
 
     public void show(String state) {
