@@ -32,7 +32,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("storage")
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class ChangeSetIT {
+class ChangeSetClusterIT {
 
     private static final String ENTRY = "/v3/admin/cs/config";
     private static final Duration SOON = Duration.ofMinutes(2);
