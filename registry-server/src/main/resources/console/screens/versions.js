@@ -108,6 +108,12 @@ function predecessor(versions, version) {
   return versions.slice(versions.indexOf(version) + 1).find(each => each.grayName === grayName);
 }
 
+/** @param {Change} [change] */
+const changeSet = change =>
+  change?.changeSetId
+    ? html`<small>${t('inChangeSet', change.changeSetId, change.changeSetEntries ?? 0)}</small>`
+    : nothing;
+
 /** @param {Version} version */
 const nameOf = ({change}) => (change ? time(change.modifyTime) : t('version.earlier'));
 
@@ -179,7 +185,7 @@ function listed(key, versions, present) {
             cell: ({kind, current, change, grayName, rule}) =>
               html`${grayName ? [badge('info', t('gray.named', grayName)), ' ', t(`gray.version.${kind}`)] : t(`version.${kind}`)}
               ${current && (grayName || present) ? badge('good', t('currentVersion')) : nothing}
-              ${rule && html`<small>${ruleText(rule)}</small>`}${reason(change)}`,
+              ${rule && html`<small>${ruleText(rule)}</small>`}${changeSet(change)}${reason(change)}`,
           },
           {title: t('by'), cell: ({change}) => change && author(change)},
           {title: t('side.from'), cell: row => radio(row, 'from', from)},

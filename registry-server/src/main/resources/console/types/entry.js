@@ -17,8 +17,8 @@
  * @typedef {{entryId: string, md5: string, behind: number, listeners: Page<Listener>,
  *   shares?: {grayName: string, total: number, behind: number}[], releases?: Release[], outcomes?: Outcomes[]}} Listeners
  * @typedef {Key & {id: string, opType: string, md5: string, type: string, appName: string, extInfo: string,
- *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string}} Change It holds the first text of an
- *   entry, or the text that it has replaced.
+ *   srcUser: string | null, srcIp: string, modifyTime: number, message?: string, changeSetId?: string,
+ *   changeSetEntries?: number}} Change It holds the first text of an entry, or the text that it has replaced.
  * @typedef {{line: number, column: number, message: string}} Finding
  * @typedef {Finding & {valid: boolean, warnings?: Finding[]}} Verdict
  * @typedef {{groupName: string, dataId: string, action: 'restore' | 'change' | 'delete' | 'unknown', nid?: string,

@@ -121,6 +121,7 @@ export default {
   'version.created': 'Created',
   'version.changed': 'Changed',
   'version.deleted': 'Deleted',
+  inChangeSet: 'Change set {0}; entries: {1}',
   'version.earlier': 'Earlier text',
   notRecorded: 'Not recorded',
   currentVersion: 'Current',

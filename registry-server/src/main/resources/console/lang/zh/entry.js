@@ -115,6 +115,7 @@ export default {
   'version.created': '创建',
   'version.changed': '修改',
   'version.deleted': '删除',
+  inChangeSet: '变更集 {0}，共 {1} 项配置',
   'version.earlier': '更早的内容',
   notRecorded: '未记录',
   currentVersion: '当前',
