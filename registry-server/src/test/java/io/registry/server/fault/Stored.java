@@ -319,11 +319,11 @@ enum Stored {
     },
 
     /** A role without users. */
-    ROLE("/v3/auth/role/definition", "not found!") {
+    ROLE("/v3/auth/role/definition", Stored.NEVER) {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             return removes(presumed, random)
-                    ? new Write("delete", request("DELETE", object), Stored::removeIfPresent)
+                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
                     : new Write("define", request("POST", object), state -> done(PRESENT));
         }
 
@@ -339,7 +339,7 @@ enum Stored {
     },
 
     /** The state is whether it is an administrator. */
-    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|one that .* has") {
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             if (!removes(presumed, random)) {
@@ -360,7 +360,7 @@ enum Stored {
                     new Write(
                             "demote",
                             request("DELETE", object, "role", "ROLE_ADMIN"),
-                            state -> state.equals("true") ? done("false") : declined(state));
+                            state -> done(state.equals(ABSENT) ? ABSENT : "false"));
             };
         }
 
@@ -441,6 +441,8 @@ enum Stored {
     private static final String FALSE = "\"data\":false";
     private static final String EXISTS = "already exist";
     private static final String NOT_FOUND = "service not found|no ips found|no matched ip";
+    private static final Pattern ABSENT_ACCOUNT =
+            Pattern.compile("(role|user) \\S+ not found!|one that .* has|nobody was deleted");
     private static final Pattern READ_ABSENT = Pattern.compile(NOT_FOUND + "|not exist");
 
     record Request(String method, String path, List<Object> parameters) {}
@@ -525,15 +527,18 @@ enum Stored {
     }
 
     /** Returns the result of a write, or null if its outcome is unknown. */
-    final @Nullable String result(Answer answer) {
+    final @Nullable String result(Request request, Answer answer) {
+        // 1.7.0 confirms the removal of a role that is absent, and this version refuses it. Both say that it is absent
+        // now.
+        if (request.method().equals("DELETE")
+                && ABSENT_ACCOUNT.matcher(answer.body()).find()) {
+            return DONE;
+        }
         if (Pattern.compile(declining).matcher(answer.body()).find()) {
             return DECLINED;
         }
-        // For an absent external user, version 1.0.0 answers "ok", and later ones refuse. Both say that it is absent
-        // now. The same holds for renaming an absent namespace in 1.1.0.
-        boolean absent =
-                answer.body().contains("nobody was deleted") || answer.body().contains("namespace not exist");
-        return answer.status() == 200 || absent ? DONE : null;
+        // The same holds for a write to an absent namespace.
+        return answer.status() == 200 || answer.body().contains("namespace not exist") ? DONE : null;
     }
 
     /** Publishes a text, by compare-and-set unless the expected MD5 is {@link #ABSENT}. That always creates an absent entry. */

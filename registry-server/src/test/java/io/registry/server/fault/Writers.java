@@ -309,7 +309,7 @@ public final class Writers implements AutoCloseable {
     private boolean record(History history, Stored.Write write, String member) {
         long invoked = micros();
         Answer answer = send(member, write.request());
-        String result = history.kind.result(answer);
+        String result = history.kind.result(write.request(), answer);
         String description = write.description() + " at " + member + " (" + answer.status() + ")";
         history.add(new Operation(description, write.specification(), invoked, micros(), result));
         boolean definite = NOT_TAKEN.matcher(answer.body()).find();
