@@ -1,8 +1,8 @@
 package io.registry.server.auth;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 
 /** Digests that identify secrets without storing them. */
 final class Digests {
@@ -11,11 +11,10 @@ final class Digests {
 
     /** Each string is prefixed with a byte that UTF-8 never uses, so the boundaries are unambiguous. */
     static byte[] sha256(String... texts) {
-        MessageDigest digest = Sha256.begin();
+        Hasher digest = Hashing.sha256().newHasher();
         for (String text : texts) {
-            digest.update((byte) 0xFF);
-            digest.update(text.getBytes(StandardCharsets.UTF_8));
+            digest.putByte((byte) 0xFF).putString(text, StandardCharsets.UTF_8);
         }
-        return digest.digest();
+        return digest.hash().asBytes();
     }
 }

@@ -2,8 +2,8 @@ package io.registry.server.auth;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.hash.Hashing;
 import io.registry.server.auth.LoginSource.RefusedException;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.Account;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -80,7 +80,7 @@ public final class PasswordMemory {
         }
 
         private static String digest(String text) {
-            return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
+            return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
         }
     }
 

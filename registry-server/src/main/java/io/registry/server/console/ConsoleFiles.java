@@ -1,6 +1,6 @@
 package io.registry.server.console;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import io.registry.server.http.Access;
 import io.registry.server.http.Gate;
 import io.registry.server.http.HttpCall;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -106,7 +105,7 @@ final class ConsoleFiles {
             try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
                 out.write(bytes);
             }
-            String tag = "W/\"" + HexFormat.of().formatHex(Sha256.of(bytes), 0, 8) + "\"";
+            String tag = "W/\"" + Hashing.sha256().hashBytes(bytes).toString().substring(0, 16) + "\"";
             Map<String, String> headers = Map.of("ETag", tag, "Cache-Control", "no-cache", "Vary", "Accept-Encoding");
             Map<String, String> gzip = new HashMap<>(headers);
             gzip.put("Content-Encoding", "gzip");

@@ -1,6 +1,6 @@
 package io.registry.server.dns;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -32,7 +32,7 @@ final class Labels {
         if (end > 0 && end <= LENGTH_MAX) {
             return label.substring(0, end);
         }
-        byte[] hash = Sha256.of(name.getBytes(StandardCharsets.UTF_8));
+        byte[] hash = Hashing.sha256().hashString(name, StandardCharsets.UTF_8).asBytes();
         return (end == 0 ? "x" : label.substring(0, PREFIX_MAX)) + "-"
                 + HexFormat.of().formatHex(hash, 0, HASH_BYTES);
     }

@@ -1,6 +1,6 @@
 package io.registry.server.eureka;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import io.registry.server.eureka.ListedInstance.Action;
 import io.registry.server.http.RecordJson;
 import java.nio.ByteBuffer;
@@ -114,7 +114,8 @@ final class Changes {
 
     private void add(String application, Key key, ListedInstance instance, long nowNanos) {
         byte[] json = RecordJson.bytes(instance.info());
-        long digest = ByteBuffer.wrap(Sha256.of(json)).getLong();
+        long digest =
+                ByteBuffer.wrap(Hashing.sha256().hashBytes(json).asBytes()).getLong();
         latest.remove(key);
         latest.put(key, new Change(application, instance, nowNanos, json.length, digest));
     }

@@ -2,7 +2,7 @@ package io.registry.server.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.model.config.ChangeSetMark;
 import io.registry.server.core.model.config.ConfigKey;
@@ -119,7 +119,9 @@ record WebhookEvent(String id, String type, long atMillis, Map<String, Object> d
     private static String problemId(Incident incident) {
         String identity = List.of(incident.kind(), incident.names(), incident.sinceMillis())
                 .toString();
-        return "problem_" + HexFormat.of().formatHex(Sha256.begin().digest(identity.getBytes(UTF_8)), 0, ID_BYTES);
+        return "problem_"
+                + HexFormat.of()
+                        .formatHex(Hashing.sha256().hashString(identity, UTF_8).asBytes(), 0, ID_BYTES);
     }
 
     private static String time(long millis) {

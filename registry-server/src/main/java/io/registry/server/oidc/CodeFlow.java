@@ -1,5 +1,6 @@
 package io.registry.server.oidc;
 
+import com.google.common.hash.Hashing;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.proc.JWTClaimsSetVerifier;
 import com.nimbusds.oauth2.sdk.AuthorizationCode;
@@ -28,7 +29,6 @@ import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenClaimsVerifier;
 import io.registry.server.auth.LoginSource;
 import io.registry.server.auth.LoginSource.RefusedException;
-import io.registry.server.codec.Sha256;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import java.io.IOException;
 import java.net.URI;
@@ -79,7 +79,9 @@ final class CodeFlow {
     }
 
     private static String derive(String purpose, String secret) {
-        return Base64URL.encode(Sha256.of((purpose + " " + secret).getBytes(StandardCharsets.UTF_8)))
+        return Base64URL.encode(Hashing.sha256()
+                        .hashString(purpose + " " + secret, StandardCharsets.UTF_8)
+                        .asBytes())
                 .toString();
     }
 

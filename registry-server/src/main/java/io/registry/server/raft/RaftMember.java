@@ -1,7 +1,7 @@
 package io.registry.server.raft;
 
+import com.google.common.hash.Hashing;
 import io.registry.distro.model.NodeId;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.raft.disk.LogFiles;
 import io.registry.server.raft.disk.SnapshotFiles;
@@ -200,7 +200,8 @@ final class RaftMember implements AutoCloseable {
     }
 
     private static RaftGroupId groupId(String cluster) {
-        byte[] hash = Sha256.of(cluster.getBytes(StandardCharsets.UTF_8));
+        byte[] hash =
+                Hashing.sha256().hashString(cluster, StandardCharsets.UTF_8).asBytes();
         return RaftGroupId.valueOf(ByteString.copyFrom(Arrays.copyOf(hash, 16)));
     }
 

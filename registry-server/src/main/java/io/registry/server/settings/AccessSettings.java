@@ -1,18 +1,16 @@
 package io.registry.server.settings;
 
+import com.google.common.hash.Hashing;
 import io.registry.api.text.Hosts;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.BcryptPasswords;
 import io.registry.server.auth.KnownSecrets;
 import io.registry.server.auth.NewPasswords;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.SigningKey;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -146,7 +144,8 @@ public record AccessSettings(
             throw settings.refusal(
                     KEYS, "***", "comma-separated secret keys in Base64, each of at least " + KEY_BYTES_MIN + " bytes");
         }
-        String id = SigningKey.GIVEN_PREFIX + HexFormat.of().formatHex(Arrays.copyOf(Sha256.of(key), 8));
+        String id = SigningKey.GIVEN_PREFIX
+                + Hashing.sha256().hashBytes(key).toString().substring(0, 16);
         return new SigningKey(id, Base64.getEncoder().encodeToString(key), 0, 0);
     }
 

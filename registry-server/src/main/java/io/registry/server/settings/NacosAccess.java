@@ -1,11 +1,10 @@
 package io.registry.server.settings;
 
+import com.google.common.hash.Hashing;
 import io.registry.api.text.TypedText;
 import io.registry.server.auth.KnownSecrets;
-import io.registry.server.codec.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -187,7 +186,7 @@ final class NacosAccess {
                 .getBytes(StandardCharsets.UTF_8);
         nacos.set(
                 ClusterSettings.SECRET,
-                HexFormat.of().formatHex(Sha256.of(input)),
+                Hashing.sha256().hashBytes(input).toString(),
                 String.join(", ", IDENTITY_KEY, IDENTITY_VALUE, TOKEN));
     }
 

@@ -1,8 +1,12 @@
 package io.registry.server.storage;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingOutputStream;
+import com.google.common.io.ByteSource;
 import com.google.common.io.CountingOutputStream;
+import com.google.common.io.MoreFiles;
 import io.registry.server.codec.DecodeException;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.model.account.VerifyingKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.persistent.AccountStorage;
@@ -29,11 +33,9 @@ import java.io.UTFDataFormatException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -72,7 +74,7 @@ public record BackupFile(
      */
     public static void write(BackupSource source, PersistentState state, long stateBytes, OutputStream stream)
             throws IOException {
-        DigestOutputStream summed = new DigestOutputStream(stream, Sha256.begin());
+        HashingOutputStream summed = new HashingOutputStream(Hashing.sha256(), stream);
         DataOutputStream out = new DataOutputStream(summed);
         out.writeLong(MAGIC);
         out.writeInt(VERSION);
@@ -82,7 +84,7 @@ public record BackupFile(
         out.writeLong(stateBytes);
         StateCodec.write(saved(state), out);
         out.flush();
-        stream.write(summed.getMessageDigest().digest());
+        stream.write(summed.hash().asBytes());
         stream.flush();
     }
 
@@ -161,24 +163,12 @@ public record BackupFile(
 
     /** Returns the SHA-256 with which a backup of any version ends; empty if the content does not fit it. */
     public static Optional<String> checksum(Path path) throws IOException {
-        long length = Files.size(path);
-        MessageDigest digest = Sha256.begin();
-        try (InputStream in = Files.newInputStream(path)) {
-            byte[] chunk = new byte[CHUNK];
-            long left = length - SUM_BYTES;
-            while (left > 0) {
-                int count = in.read(chunk, 0, (int) Math.min(left, CHUNK));
-                if (count < 0) {
-                    throw new EOFException();
-                }
-                digest.update(chunk, 0, count);
-                left -= count;
-            }
-            byte[] sum = digest.digest();
-            return MessageDigest.isEqual(sum, in.readNBytes(SUM_BYTES))
-                    ? Optional.of(HexFormat.of().formatHex(sum))
-                    : Optional.empty();
-        }
+        ByteSource file = MoreFiles.asByteSource(path);
+        long content = Math.max(0, file.size() - SUM_BYTES);
+        HashCode sum = file.slice(0, content).hash(Hashing.sha256());
+        return Arrays.equals(sum.asBytes(), file.slice(content, SUM_BYTES).read())
+                ? Optional.of(sum.toString())
+                : Optional.empty();
     }
 
     /** Says what a restore undoes. The new cluster cannot know whether any of it has happened. */

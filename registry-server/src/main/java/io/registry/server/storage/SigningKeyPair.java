@@ -1,6 +1,6 @@
 package io.registry.server.storage;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import io.registry.server.core.model.account.SigningKey;
 import io.registry.server.core.model.account.VerifyingKey;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,9 @@ public final class SigningKeyPair {
 
     public SigningKeyPair(SigningKey key) {
         this.key = key;
-        this.privateKey = Sha256.of(("registry login key pair\n" + key.secret()).getBytes(StandardCharsets.UTF_8));
+        this.privateKey = Hashing.sha256()
+                .hashString("registry login key pair\n" + key.secret(), StandardCharsets.UTF_8)
+                .asBytes();
     }
 
     public byte[] sign(byte[] message) {

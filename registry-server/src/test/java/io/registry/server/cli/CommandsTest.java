@@ -2,11 +2,11 @@ package io.registry.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.hash.Hashing;
 import com.sun.net.httpserver.HttpServer;
 import io.registry.server.boot.RegistryServer;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Terminal;
-import io.registry.server.codec.Sha256;
 import io.registry.server.testkit.Administrator;
 import io.registry.server.testkit.Await;
 import io.registry.server.testkit.Ports;
@@ -184,7 +184,7 @@ class CommandsTest {
         byte[] content = "RGBACKUP\0\0\0\2 in a later format".getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(content.length + 32)
                 .put(content)
-                .put(Sha256.begin().digest(content))
+                .put(Hashing.sha256().hashBytes(content).asBytes())
                 .array();
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -22,7 +24,6 @@ import io.registry.distro.model.DistroRecord;
 import io.registry.distro.model.NodeId;
 import io.registry.distro.model.NodeState;
 import io.registry.distro.model.Version;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.InstanceInterner;
@@ -30,9 +31,7 @@ import io.registry.server.core.member.PeerBytes;
 import io.registry.server.schema.DistroProto;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -152,13 +151,13 @@ class DistroCodecTest {
     @MethodSource("kinds")
     void messagesHaveTheRecordedBytes(int kind) throws IOException {
         RandomMessages messages = new RandomMessages(1, SENDER, INCARNATION);
-        MessageDigest hash = Sha256.begin();
+        Hasher hash = Hashing.sha256().newHasher();
 
         for (int i = 0; i < 200; i++) {
-            hash.update(encode(messages.next(kind)));
+            hash.putBytes(encode(messages.next(kind)));
         }
 
-        assertThat(HexFormat.of().formatHex(hash.digest()))
+        assertThat(hash.hash().toString())
                 .isEqualTo(PeerBytes.recorded("distro-sha256").get(kind));
     }
 

@@ -3,9 +3,9 @@ package io.registry.server.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.hash.Hashing;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.FakeLog;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.model.account.Permission;
@@ -502,7 +502,7 @@ class BackupFileTest {
         out.write(empty, 0, (int) check(empty).stateOffset() - Long.BYTES);
         new DataOutputStream(out).writeLong(StateCodec.size(source.state()));
         StateCodec.write(source.state(), out);
-        out.write(Sha256.begin().digest(out.toByteArray()));
+        out.write(Hashing.sha256().hashBytes(out.toByteArray()).asBytes());
         BackupFile file = check(out.toByteArray());
         PersistentStore store = new PersistentStore();
         store.apply(new AdminCommand.SetSwitch(ClusterSwitches.CLUSTER_ID, "second-cluster"));

@@ -1,8 +1,8 @@
 package io.registry.server.core.client;
 
+import com.google.common.hash.Hashing;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.ClientId;
-import io.registry.server.codec.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
@@ -30,7 +30,8 @@ public final class HeartbeatIds {
 
     /** Returns the id for one of Eureka's instances at an address whose own id is taken. */
     public static ClientId further(ServiceKey service, String ip, int port, String eurekaId) {
-        byte[] digest = Sha256.of(eurekaId.getBytes(StandardCharsets.UTF_8));
+        byte[] digest =
+                Hashing.sha256().hashString(eurekaId, StandardCharsets.UTF_8).asBytes();
         return of(startOfFurther(ip, port) + HexFormat.of().formatHex(digest, 0, DIGEST_BYTES), service);
     }
 

@@ -1,16 +1,14 @@
 package io.registry.server.core.member;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.registry.api.model.ServiceKey;
 import io.registry.distro.model.DistroRecord;
-import io.registry.server.codec.Sha256;
 import io.registry.server.core.client.ClientData;
 import io.registry.server.core.client.InstanceBytes;
 import io.registry.server.core.client.Publication;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -29,7 +27,7 @@ public record ServiceDigest(String hex, int instances, int publishers) {
      * @param records one per client, in any order; those without instances of the service are ignored
      */
     public static ServiceDigest of(ServiceKey service, List<DistroRecord<ClientData>> records) {
-        MessageDigest sum = Sha256.begin();
+        Hasher sum = Hashing.sha256().newHasher();
         int instances = 0;
         int publishers = 0;
         for (DistroRecord<ClientData> record :
@@ -48,16 +46,17 @@ public record ServiceDigest(String hex, int instances, int publishers) {
                 add(sum, instance.json());
             }
         }
-        return new ServiceDigest(HexFormat.of().formatHex(sum.digest()), instances, publishers);
+        return new ServiceDigest(sum.hash().toString(), instances, publishers);
     }
 
     /** The length prefix keeps different sequences of parts from producing the same input. */
-    private static void add(MessageDigest sum, byte[] bytes) {
+    private static void add(Hasher sum, byte[] bytes) {
         add(sum, bytes.length);
-        sum.update(bytes);
+        sum.putBytes(bytes);
     }
 
-    private static void add(MessageDigest sum, int number) {
-        sum.update(ByteBuffer.allocate(Integer.BYTES).putInt(number).flip());
+    private static void add(Hasher sum, int number) {
+        // Members compare these sums, in which the highest byte comes first.
+        sum.putInt(Integer.reverseBytes(number));
     }
 }

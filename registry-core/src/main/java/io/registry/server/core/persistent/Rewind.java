@@ -1,6 +1,7 @@
 package io.registry.server.core.persistent;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.registry.server.core.model.Dubbo;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigHistory;
@@ -8,9 +9,7 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.HistoryRules;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -139,8 +138,8 @@ public record Rewind(
 
     /** Stored commands hold the result, so it must never change. */
     private static String token(List<Step> steps, List<ConfigKey> incomplete, boolean deletionsKnown) {
-        MessageDigest digest = Sha256.begin();
-        Consumer<String> line = text -> digest.update((text + "\n").getBytes(StandardCharsets.UTF_8));
+        Hasher digest = Hashing.sha256().newHasher();
+        Consumer<String> line = text -> digest.putString(text + "\n", StandardCharsets.UTF_8);
         for (Step step : steps) {
             line.accept(name(step.key()) + " "
                     + (step.current() == null ? "-" : step.current().writeId()) + " "
@@ -148,7 +147,7 @@ public record Rewind(
         }
         incomplete.forEach(key -> line.accept(name(key)));
         line.accept(Boolean.toString(deletionsKnown));
-        return HexFormat.of().formatHex(digest.digest(), 0, 16);
+        return digest.hash().toString().substring(0, 32);
     }
 
     private static String name(ConfigKey key) {

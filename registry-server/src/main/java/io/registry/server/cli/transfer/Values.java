@@ -1,7 +1,6 @@
 package io.registry.server.cli.transfer;
 
-import io.registry.server.codec.Sha256;
-import java.util.HexFormat;
+import com.google.common.hash.Hashing;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -26,7 +25,10 @@ record Values(Map<String, String> fields, String fingerprint, long modifiedMilli
 
     /** That of a password's hash also hides the salt, so no guess can be tested against it. */
     static String digest(Map<String, String> fields) {
-        return HexFormat.of().formatHex(Sha256.of(JsonMapper.shared().writeValueAsBytes(new TreeMap<>(fields))), 0, 16);
+        return Hashing.sha256()
+                .hashBytes(JsonMapper.shared().writeValueAsBytes(new TreeMap<>(fields)))
+                .toString()
+                .substring(0, 32);
     }
 
     boolean isAbsent() {

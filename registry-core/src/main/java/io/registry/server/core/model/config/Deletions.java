@@ -1,6 +1,6 @@
 package io.registry.server.core.model.config;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.pcollections.TreePMap;
@@ -46,7 +46,9 @@ public record Deletions(TreePMap<Long, Long> digests, TreePMap<Long, Long> numbe
     /** No name contains a line break. */
     private static long digest(ConfigKey key) {
         String names = key.namespace() + "\n" + key.group() + "\n" + key.dataId();
-        return ByteBuffer.wrap(Sha256.of(names.getBytes(StandardCharsets.UTF_8)))
+        return ByteBuffer.wrap(Hashing.sha256()
+                        .hashString(names, StandardCharsets.UTF_8)
+                        .asBytes())
                 .getLong();
     }
 }

@@ -1,6 +1,6 @@
 package io.registry.server.core.model.config;
 
-import io.registry.server.codec.Sha256;
+import com.google.common.hash.Hashing;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.net.ip.IpAddresses;
 import io.registry.server.net.ip.IpNetworks;
@@ -110,9 +110,11 @@ public final class GrayRule implements Comparable<GrayRule> {
     /** A client's bucket does not depend on the percentage, so widening only adds clients. */
     private static Matcher percent(String name, int percent) {
         return (key, client) -> {
-            byte[] hash = Sha256.begin()
-                    .digest(String.join(" ", key.namespace(), key.group(), key.dataId(), name, client.address())
-                            .getBytes(StandardCharsets.UTF_8));
+            byte[] hash = Hashing.sha256()
+                    .hashString(
+                            String.join(" ", key.namespace(), key.group(), key.dataId(), name, client.address()),
+                            StandardCharsets.UTF_8)
+                    .asBytes();
             return Long.remainderUnsigned(ByteBuffer.wrap(hash).getLong(), 100) < percent;
         };
     }
