@@ -150,6 +150,7 @@ class WholeDayIT {
                         proxyAddress + "?username=" + USER + "&password=" + PASSWORD, proxied, files, "dubbo"),
                 operator);
         writers = new Writers(1, List.of(proxyAddress));
+        writers.besideRelease();
     }
 
     @Test

@@ -434,7 +434,7 @@ enum Stored {
     private static final long TOKEN_EXPIRY_MILLIS =
             System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     private static final String PRESENT = "present";
-    private static final String DONE = "done";
+    static final String DONE = "done";
     private static final String DECLINED = "declined";
 
     private static final String NEVER = "(?!)";
@@ -606,11 +606,16 @@ enum Stored {
         return state.equals(ABSENT) ? done(value) : declined(state);
     }
 
+    /** Whether 1.7.0 confirms this write even if it has no effect, which later versions decline. It goes in 2.1.0. */
+    final boolean isAlwaysConfirmedByRelease(Write write) {
+        return this == ROLE || this == EXTERNAL_USER && write.description().equals("demote");
+    }
+
     private static Effect removeIfPresent(String state) {
         return state.equals(ABSENT) ? declined(state) : done(ABSENT);
     }
 
-    private static Effect done(String state) {
+    static Effect done(String state) {
         return new Effect(state, DONE);
     }
 
