@@ -319,11 +319,11 @@ enum Stored {
     },
 
     /** A role without users. */
-    ROLE("/v3/auth/role/definition", Stored.NEVER) {
+    ROLE("/v3/auth/role/definition", "not found!") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             return removes(presumed, random)
-                    ? new Write("delete", request("DELETE", object), state -> done(ABSENT))
+                    ? new Write("delete", request("DELETE", object), Stored::removeIfPresent)
                     : new Write("define", request("POST", object), state -> done(PRESENT));
         }
 
@@ -339,7 +339,7 @@ enum Stored {
     },
 
     /** The state is whether it is an administrator. */
-    EXTERNAL_USER("/v3/auth/role", "already bound|not found!") {
+    EXTERNAL_USER("/v3/auth/role", "already bound|not found!|one that .* has") {
         @Override
         Write write(int object, int value, String presumed, Random random) {
             if (!removes(presumed, random)) {
@@ -360,7 +360,7 @@ enum Stored {
                     new Write(
                             "demote",
                             request("DELETE", object, "role", "ROLE_ADMIN"),
-                            state -> done(state.equals(ABSENT) ? ABSENT : "false"));
+                            state -> state.equals("true") ? done("false") : declined(state));
             };
         }
 
@@ -441,8 +441,6 @@ enum Stored {
     private static final String FALSE = "\"data\":false";
     private static final String EXISTS = "already exist";
     private static final String NOT_FOUND = "service not found|no ips found|no matched ip";
-    private static final Pattern ABSENT_ACCOUNT =
-            Pattern.compile("(role|user) \\S+ not found!|one that .* has|nobody was deleted");
     private static final Pattern READ_ABSENT = Pattern.compile(NOT_FOUND + "|not exist");
 
     record Request(String method, String path, List<Object> parameters) {}
@@ -527,18 +525,14 @@ enum Stored {
     }
 
     /** Returns the result of a write, or null if its outcome is unknown. */
-    final @Nullable String result(Request request, Answer answer) {
-        // 1.7.0 confirms the removal of a role that is absent, and this version refuses it. Both say that it is absent
-        // now.
-        if (request.method().equals("DELETE")
-                && ABSENT_ACCOUNT.matcher(answer.body()).find()) {
-            return DONE;
-        }
+    final @Nullable String result(Answer answer) {
         if (Pattern.compile(declining).matcher(answer.body()).find()) {
             return DECLINED;
         }
-        // The same holds for a write to an absent namespace.
-        return answer.status() == 200 || answer.body().contains("namespace not exist") ? DONE : null;
+        // These two refusals say, as a confirmation would, that the thing is absent now.
+        boolean absent =
+                answer.body().contains("nobody was deleted") || answer.body().contains("namespace not exist");
+        return answer.status() == 200 || absent ? DONE : null;
     }
 
     /** Publishes a text, by compare-and-set unless the expected MD5 is {@link #ABSENT}. That always creates an absent entry. */

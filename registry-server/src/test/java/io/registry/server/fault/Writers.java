@@ -315,7 +315,7 @@ public final class Writers implements AutoCloseable {
     private boolean record(History history, Stored.Write write, String member) {
         long invoked = micros();
         Answer answer = send(member, write.request());
-        String result = history.kind.result(write.request(), answer);
+        String result = history.kind.result(answer);
         String description = write.description() + " at " + member + " (" + answer.status() + ")";
         if (besideRelease && history.kind.isAlwaysConfirmedByRelease(write)) {
             history.add(new Operation(
