@@ -4,6 +4,7 @@ import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingOutputStream;
 import com.google.common.io.ByteSource;
+import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import com.google.common.io.MoreFiles;
 import io.registry.server.codec.DecodeException;
@@ -25,7 +26,6 @@ import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -199,7 +199,7 @@ public record BackupFile(
     private void readAll(Consumer<StoredRecord<?, ?>> records) throws IOException {
         try (InputStream in = Files.newInputStream(path)) {
             in.skipNBytes(stateOffset);
-            StateCodec.read(new Bounded(in, stateBytes), records);
+            StateCodec.read(ByteStreams.limit(in, stateBytes), records);
         } catch (DecodeException e) {
             throw new UnusableBackupException(name + ": " + e.getMessage());
         }
@@ -247,36 +247,6 @@ public record BackupFile(
                     versionBytes,
                     heapBytes,
                     changes);
-        }
-    }
-
-    /** Ends the stream before the trailing checksum. */
-    private static final class Bounded extends FilterInputStream {
-
-        private long left;
-
-        Bounded(InputStream in, long length) {
-            super(in);
-            this.left = length;
-        }
-
-        @Override
-        public int read() throws IOException {
-            if (left == 0) {
-                return -1;
-            }
-            left--;
-            return in.read();
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            if (left == 0) {
-                return -1;
-            }
-            int count = in.read(bytes, offset, (int) Math.min(left, length));
-            left -= Math.max(count, 0);
-            return count;
         }
     }
 }

@@ -1,15 +1,13 @@
 package io.registry.server.core.config;
 
+import com.google.common.hash.Hashing;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.persistent.PersistentStore;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -145,11 +143,8 @@ record Drafts(PersistentStore store, int textBytesMax) {
         return new RegistryException(ErrorCode.INVALID_PARAMETER, name + ": " + value + " (expected: " + rule + ")");
     }
 
+    @SuppressWarnings("deprecation") // The protocol prescribes MD5.
     static String md5(byte[] text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has it", e);
-        }
+        return Hashing.md5().hashBytes(text).toString();
     }
 }

@@ -1,11 +1,11 @@
 package io.registry.server.core.push;
 
+import com.google.common.collect.Lists;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.distro.model.ClientId;
 import io.registry.server.core.event.RegistryEvent;
 import io.registry.server.core.event.RegistryLoop;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -245,10 +245,12 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
         if (watch.cancelled) {
             return;
         }
-        List<List<K>> batches = batches(patterns.matching(watch.pattern).stream()
-                .limit(MATCHES_MAX)
-                .filter(key -> !watch.synced.contains(key))
-                .toList());
+        List<List<K>> batches = Lists.partition(
+                patterns.matching(watch.pattern).stream()
+                        .limit(MATCHES_MAX)
+                        .filter(key -> !watch.synced.contains(key))
+                        .toList(),
+                BATCH_MAX);
         Initial initial = new Initial(batches.size());
         watch.initial = initial;
         if (batches.isEmpty()) {
@@ -291,7 +293,7 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
                 .filter(key -> !watch.sent.contains(key))
                 .limit(Math.max(0, MATCHES_MAX - watch.sent.size()))
                 .toList();
-        batches(watch, DIFF, batches(unsent), () -> {});
+        batches(watch, DIFF, Lists.partition(unsent, BATCH_MAX), () -> {});
     }
 
     private void batches(Watch watch, String type, List<List<K>> batches, Runnable acknowledged) {
@@ -382,13 +384,5 @@ public final class FuzzyWatch<K extends Comparable<K>> implements Consumer<Regis
         if (known ? watch.sent.add(key) : watch.sent.remove(key)) {
             pushes.charge(watch.client, known ? bytes(key) : -bytes(key));
         }
-    }
-
-    private List<List<K>> batches(List<K> all) {
-        List<List<K>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += BATCH_MAX) {
-            batches.add(List.copyOf(all.subList(from, Math.min(all.size(), from + BATCH_MAX))));
-        }
-        return batches;
     }
 }
