@@ -1,7 +1,5 @@
 package io.registry.server.core.member;
 
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.Failures;
 import java.util.List;
@@ -34,12 +32,5 @@ public record MemberResult<R>(
             return "";
         }
         return (failure instanceof DecodeException ? "reply: " : "") + failure.getMessage();
-    }
-
-    /** Returns whether the member does not know the call: it lacks the feature, or awaits its upgrade. */
-    public boolean isUnknownCall() {
-        return failure instanceof RegistryException refusal
-                && refusal.code() == ErrorCode.UNSUPPORTED
-                && Members.UNKNOWN_CALL.equals(refusal.getMessage());
     }
 }

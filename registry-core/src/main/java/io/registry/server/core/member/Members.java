@@ -31,9 +31,6 @@ public final class Members implements PeerCalls.Answers {
     /** The default deadline. It is short because a client is usually waiting for the caller. */
     public static final Duration DEADLINE = Duration.ofSeconds(2);
 
-    /** The released message for a call without a handler. */
-    static final String UNKNOWN_CALL = "unknown function";
-
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
 
     private final Membership membership;
@@ -176,7 +173,8 @@ public final class Members implements PeerCalls.Answers {
         String name = PeerCall.nameOf(command);
         var handler = handlers.get(name);
         if (handler == null) {
-            return CompletableFuture.completedFuture(PeerCommandCodec.refusal(ErrorCode.UNSUPPORTED, UNKNOWN_CALL));
+            return CompletableFuture.completedFuture(
+                    PeerCommandCodec.refusal(ErrorCode.UNSUPPORTED, "unknown function"));
         }
         return handler.apply(command).exceptionally(failure -> refusal(name, Failures.cause(failure)));
     }

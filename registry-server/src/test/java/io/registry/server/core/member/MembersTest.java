@@ -74,7 +74,6 @@ class MembersTest {
         failing.put(N2, new PeerCallException(reason, "lost"));
 
         assertFailed(greetSecond(), reason);
-        assertThat(greetSecond().isUnknownCall()).isFalse();
     }
 
     @Test
@@ -90,7 +89,6 @@ class MembersTest {
     @Test
     void aMemberWithoutTheHandlerDoesNotKnowTheCall() {
         assertRefused(greetSecond(), ErrorCode.UNSUPPORTED);
-        assertThat(greetSecond().isUnknownCall()).isTrue();
     }
 
     @Test
