@@ -36,6 +36,13 @@ public class Limits {
             switch (line) {
                 case "partners" -> answers.println(("ok " + String.join(" ", partners)).strip());
                 case "limit" -> answers.println("ok " + context.getEnvironment().getProperty("shop.limit"));
+                case "work" -> {
+                    try {
+                        answers.println("ok " + context.getBean(Work.class).work().replace(' ', '/'));
+                    } catch (RuntimeException e) {
+                        answers.println("failed " + e.getClass().getSimpleName());
+                    }
+                }
                 default -> answers.println("failed unknown");
             }
         }

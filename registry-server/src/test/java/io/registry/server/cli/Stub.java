@@ -13,22 +13,26 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** An HTTP server that gives the answers which no server of this build does. */
-final class Stub implements AutoCloseable {
+public final class Stub implements AutoCloseable {
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
-    Stub(HttpHandler handler) throws IOException {
+    public Stub(HttpHandler handler) throws IOException {
         server.createContext("/", handler);
         server.start();
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** Passes a call on, and edits the body of its answer. */
     static void forward(HttpExchange exchange, Side to, UnaryOperator<String> edit) throws IOException {
-        Http http = Http.at("http://" + to.address())
+        forward(exchange, to.address(), edit);
+    }
+
+    public static void forward(HttpExchange exchange, String address, UnaryOperator<String> edit) throws IOException {
+        Http http = Http.at("http://" + address)
                 .body(BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
         for (String name : List.of("Authorization", "Content-Type", "casMd5")) {
             http = http.header(name, exchange.getRequestHeaders().getFirst(name));

@@ -1,5 +1,7 @@
 package io.registry.server.compat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -11,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -24,6 +28,10 @@ final class ForeignApplication {
 
     private static final Path SOURCES = Path.of("src", "test", "foreign");
     private static final Path CLASSES = Path.of("target", "foreign");
+
+    /** Finds the Java client and its libraries in a class path. */
+    private static final Pattern CLIENT =
+            Pattern.compile("registry-(api|proto|client)\\b|io.grpc|io.perfmark|com.google");
 
     private final String name;
     private final String classPath;
@@ -45,23 +53,46 @@ final class ForeignApplication {
     static ForeignApplication compile(String name, String release, String dependencies) {
         String jars = MavenArtifacts.classPath(name + "-" + release, dependencies);
         Path classes = CLASSES.resolve(name + "-" + release).resolve("classes").toAbsolutePath();
+        compile(SOURCES.resolve(name), classes, "-cp", jars);
+        return new ForeignApplication(name, classes + File.pathSeparator + jars, List::of);
+    }
+
+    private static void compile(Path directory, Path classes, String... more) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
-                Stream<Path> all = Files.walk(SOURCES.resolve(name))) {
+        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8);
+                Stream<Path> all = Files.walk(directory)) {
             Files.createDirectories(classes);
             List<Path> sources =
                     all.filter(file -> file.toString().endsWith(".java")).toList();
             StringWriter messages = new StringWriter();
             List<String> options =
-                    List.of("--release", "17", "-parameters", "-proc:none", "-cp", jars, "-d", classes.toString());
+                    new ArrayList<>(List.of("--release", "17", "-parameters", "-proc:none", "-d", classes.toString()));
+            options.addAll(List.of(more));
             if (!compiler.getTask(messages, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
                     .call()) {
-                throw new IllegalStateException("not compiled: " + name + "\n" + messages);
+                throw new IllegalStateException("not compiled: " + directory + "\n" + messages);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new ForeignApplication(name, classes + File.pathSeparator + jars, List::of);
+    }
+
+    /** Adds our starter and client. The starter's tests need the server, so it is built later, and compiled here. */
+    ForeignApplication withStarter(Path classes) {
+        Path main = Path.of("..", "registry-spring-boot-starter", "src", "main").toAbsolutePath();
+        String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(CLIENT.asPredicate())
+                .collect(Collectors.joining(File.pathSeparator, classPath + File.pathSeparator, ""));
+        String optional = "../registry-grpc-resolver/src/main/java";
+        compile(main.resolve("java"), classes, "-cp", libraries, "-sourcepath", optional, "-implicit:none");
+        return new ForeignApplication(
+                name,
+                String.join(
+                        File.pathSeparator,
+                        libraries,
+                        classes.toString(),
+                        main.resolve("resources").toString()),
+                options);
     }
 
     String classPath() {

@@ -1,5 +1,7 @@
 package io.registry.server.compat;
 
+import java.nio.file.Path;
+
 /** A release of Spring Cloud Alibaba, with the Spring Boot and Spring Cloud that it was built for. */
 record SpringRelease(String boot, String cloud, String alibaba) {
 
@@ -48,6 +50,23 @@ record SpringRelease(String boot, String cloud, String alibaba) {
                         + dependency("com.alibaba.cloud:spring-cloud-starter-alibaba-nacos-config", "")
                         + (bootstrap ? dependency("org.springframework.cloud:spring-cloud-starter-bootstrap", "") : "")
                         + "</dependencies>");
+    }
+
+    /** Compiles such an application with our starter in place of Alibaba's, which goes into {@code classes}. */
+    ForeignApplication compileValidatingWithStarter(String sources, Path classes) {
+        return ForeignApplication.compile(
+                        sources,
+                        "starter-" + boot,
+                        "<dependencyManagement><dependencies>\n"
+                                + bom("org.springframework.boot:spring-boot-dependencies", boot)
+                                + bom("org.springframework.cloud:spring-cloud-dependencies", cloud)
+                                + "</dependencies></dependencyManagement><dependencies>\n"
+                                + dependency("org.springframework.boot:spring-boot-starter-web", "")
+                                + dependency("org.springframework.boot:spring-boot-starter-validation", "")
+                                + dependency("org.springframework.boot:spring-boot-starter-actuator", "")
+                                + dependency("org.springframework.cloud:spring-cloud-starter-loadbalancer", "")
+                                + "</dependencies>")
+                .withStarter(classes);
     }
 
     /** Compiles Eureka's own server. */

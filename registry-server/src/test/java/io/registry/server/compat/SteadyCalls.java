@@ -52,10 +52,14 @@ final class SteadyCalls implements AutoCloseable {
 
     /** Waits until a provider has answered a command so many times in a row. */
     void awaitAnswers(List<String> command, Framework.Provider provider, int times) {
-        Await.until(provider.answer() + " answers " + command, WAIT_MAX, Duration.ofMillis(10), () -> {
+        awaitAnswers(command, provider.answer(), times);
+    }
+
+    void awaitAnswers(List<String> command, String answer, int times) {
+        Await.until(answer + " answers " + command, WAIT_MAX, Duration.ofMillis(10), () -> {
             assertNoFailure();
             Streak streak = streaks.get(command);
-            return streak != null && streak.answer().equals(provider.answer()) && streak.length() >= times;
+            return streak != null && streak.answer().equals(answer) && streak.length() >= times;
         });
     }
 

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** A section of the manual, whose commands a test runs as they are written. */
 public record Guide(String text) {
@@ -21,6 +22,17 @@ public record Guide(String text) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the content of the first code block that has a text. */
+    public String block(String part) {
+        return Pattern.compile("(?s)```\\w+\n(.*?)```")
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .filter(block -> block.contains(part))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no block has " + part));
     }
 
     /** Returns the only line that begins so, without its indentation and the prompt {@code $}. */
