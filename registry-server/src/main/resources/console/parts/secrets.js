@@ -20,7 +20,7 @@ const CLUE = new RegExp(
   'gi',
 );
 /** After a key, or after the name in a pair of `name` and `value`. */
-const SEPARATOR = /(?:["']?[,\s]{1,80}["']?value)?\\?["']?[ \t]{0,80}[:=：][ \t]*/y;
+const SEPARATOR = /(?:["']?[,\s]{1,80}["']?value)?\\?["']?[ \t]{0,80}[:=：][ \t]*|<\/name>\s{0,80}<value>/y;
 const QUOTED = /("{3}|'{3})[^]*?(?:\1|$)|"(?:[^"\\]|\\[^]){0,20000}"|'(?:[^']|''){0,20000}'/y;
 const LITERAL = /[\w.+-]{1,80}(?=,\s*"|\s*[}\]])/y;
 const VALUE_END = /[,;}\]>\s]|\/>|$/y;

@@ -32,8 +32,8 @@ public final class Secrets {
             Pattern.CASE_INSENSITIVE);
 
     /** After a key, or after the name in a pair of {@code name} and {@code value}. */
-    private static final Pattern SEPARATOR =
-            Pattern.compile("(?:[\"']?[,\\s]{1,80}[\"']?value)?\\\\?[\"']?[ \\t]{0,80}[:=：][ \\t]*");
+    private static final Pattern SEPARATOR = Pattern.compile(
+            "(?:[\"']?[,\\s]{1,80}[\"']?value)?\\\\?[\"']?[ \\t]{0,80}[:=：][ \\t]*|</name>\\s{0,80}<value>");
 
     private static final Pattern QUOTED =
             Pattern.compile("(?s)(\"{3}|'{3}).*?(?:\\1|\\z)|\"(?:[^\"\\\\]|\\\\.){0,20000}+\"|'(?:[^']|''){0,20000}+'");
