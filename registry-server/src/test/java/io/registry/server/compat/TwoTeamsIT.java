@@ -225,7 +225,14 @@ class TwoTeamsIT {
     }
 
     private static String wayBack(String log) {
-        String start = "to go back: ";
+        return command("to go back: ", log);
+    }
+
+    private static String undo(String log) {
+        return command("to undo the change: ", log);
+    }
+
+    private static String command(String start, String log) {
         List<String> lines = log.lines().filter(line -> line.startsWith(start)).toList();
         assertThat(lines).as(log).singleElement().asString().contains("config undo", "-n " + NAMESPACE, "--server");
         return lines.get(0).substring(start.length());
@@ -255,7 +262,7 @@ class TwoTeamsIT {
     @Order(7)
     void anEditByHandIsDriftAndKeepsTheCommitFromBeingUndone() throws IOException {
         shop.commit("a higher limit", APP, PARTNER + "note: new\n", COMMON, common(5) + app(40));
-        String undo = shop.job("merge", 0).replaceFirst("(?s).*to undo the change: ([^\n]*).*", "$1");
+        String undo = undo(shop.job("merge", 0));
         operator.ok("config put SHOP/common.yaml --text", common(6) + app(25));
 
         assertThat(shop.job("drift", 1)).contains("-shop.limit: 25", "+shop.limit: 40");
@@ -277,8 +284,10 @@ class TwoTeamsIT {
         assertThat(stock.job("drift", 1)).contains("STOCK/by-hand.yaml: has no file");
 
         shop.type("registry config gray stop SHOP/app.yaml forgotten", 0);
-        assertThat(stock.job("merge", 0)).contains("deleted STOCK/by-hand.yaml");
         shop.job("drift", 0);
+        String pruned = stock.job("merge", 0);
+        assertThat(pruned).contains("deleted STOCK/by-hand.yaml");
+        assertThat(stock.type(undo(pruned), 0)).contains("STOCK/by-hand.yaml: restored");
     }
 
     /** The teams could not touch a mapping, but this caller can. */
@@ -290,7 +299,7 @@ class TwoTeamsIT {
         Files.writeString(all.resolve(".owned"), "*/*\n");
 
         assertThat(all.resolve("mapping")).doesNotExist();
-        assertThat(operator.ok("config apply --prune --yes", all)).contains("0 deleted, 7 unchanged");
+        assertThat(operator.ok("config apply --prune --yes", all)).contains("0 deleted, 8 unchanged");
     }
 
     @Test

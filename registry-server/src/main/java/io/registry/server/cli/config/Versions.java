@@ -40,16 +40,25 @@ record Versions(EntryStore store, ShowSecrets secrets) {
         String after = detail.field("updatedContent");
         boolean encrypted =
                 !(detail.field("originalEncryptedDataKey") + detail.field("updatedEncryptedDataKey")).isEmpty();
-        return difference(detail.key(""), encrypted, undone ? after : before, undone ? before : after);
+        return undone
+                ? goingBack(detail.key(""), encrypted, after, before)
+                : difference(detail.key(""), encrypted, before, after);
     }
 
     /** Shows what happens if an entry gets the text that a version holds. Null stands for an absent entry. */
     String difference(ConfigKey key, @Nullable Entry present, @Nullable Entry version) {
-        return difference(
+        return goingBack(
                 key,
                 present != null && present.isEncrypted() || version != null && version.isEncrypted(),
                 present == null ? "" : present.text(),
                 version == null ? "" : version.text());
+    }
+
+    /** What was deleted by mistake may have been kept out of the repository, and of its logs, on purpose. */
+    private String goingBack(ConfigKey key, boolean encrypted, String present, String past) {
+        return present.isEmpty() && !past.isEmpty() && !secrets.areShown()
+                ? line(Entry.name(key), "restored")
+                : difference(key, encrypted, present, past);
     }
 
     /** Masks can miss, so a deletion shows no text. */
