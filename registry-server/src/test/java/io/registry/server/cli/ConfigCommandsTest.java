@@ -306,7 +306,8 @@ class ConfigCommandsTest {
     void aBadGrayReleaseIsNotStarted(String options, String reason) {
         assertThat(shell.run("config gray start a.json canary " + options).is(2).err())
                 .contains(reason);
-        assertThat(shell.ok("config gray list --json")).isEqualTo("[]\n");
+        assertThat(shell.run("config gray list a.json").is(1).err()).contains("no such entry");
+        assertThat(shell.run("config gray list -n nobody-made-it").is(1).err()).contains("there is no namespace");
     }
 
     @Test
@@ -319,7 +320,9 @@ class ConfigCommandsTest {
             }
         })) {
             Shell there = shell.with(ServerOptions.SERVER, old.address());
-            assertThat(there.run("config gray list").err()).contains("501", "upgrade the servers first");
+            assertThat(there.run("config gray list").err())
+                    .contains("501", "upgrade the servers first")
+                    .doesNotContain("not supported");
         }
     }
 
@@ -533,7 +536,7 @@ class ConfigCommandsTest {
     @Test
     void aCommitIsShownAsOneChangeAndUndone() throws IOException {
         publish("a", "password: one\nsize: 1\n");
-        publish("gone", "size: 1\n");
+        publish("gone", "unmasked: two\n");
         file("G/a", "password: two\nsize: 2\n");
         file("G/new", "unmasked: two\n");
         String id = json(shell.ok("config apply --prune --yes --json", folder))
@@ -552,8 +555,11 @@ class ConfigCommandsTest {
                 .doesNotContain("tenant");
         assertThat(shell.run("config rollback G/a --dry-run").is(0).err()).contains("config undo " + id);
         assertThat(shell.ok("config undo --dry-run", id))
-                .contains("-size: 2", "+size: 1", "G/new: deleted", "+++ b/G/gone")
+                .contains("-size: 2", "+size: 1", "G/new: deleted", "G/gone: restored")
                 .doesNotContain("two");
+        assertThat(shell.ok("config rollback G/gone --dry-run"))
+                .isEqualTo("G/gone: restored\nwould roll back G/gone\n");
+        assertThat(shell.ok("config undo --dry-run --show-secrets", id)).contains("+unmasked: two");
         assertThat(shell.ok("config get G/a")).contains("two");
 
         JsonNode undone = json(shell.ok("config undo --wait --json", id));

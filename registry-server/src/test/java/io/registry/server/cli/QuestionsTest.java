@@ -61,7 +61,7 @@ class QuestionsTest {
     @Test
     void grepShowsMaskedLinesOfAllNamespacesAndReleases() {
         put(prod, "A/db.yaml", "db:\r\n  url: mysql://shop:hush@" + host + "/shop\r\n  password: |\r\n    " + host);
-        put(prod, "A/other", "nothing");
+        put(prod, "A/other", "\uFEFFnothing");
         put(staging, "B/cipher-db", "host=" + host + " hush");
         shell.ok("config gray start A/new canary --percent=5", "--text=" + "x".repeat(900) + host + "y".repeat(900));
 
@@ -79,6 +79,7 @@ class QuestionsTest {
                 .startsWith("[{\"namespaceId\":\"" + prod
                         + "\",\"groupName\":\"A\",\"dataId\":\"db.yaml\",\"lines\":[{\"number\":2,")
                 .doesNotContain("hush");
+        assertThat(shell.ok("config grep nothing -n", prod).lines()).containsExactly(prod + "/A/other:1: nothing");
         assertThat(shell.run("config grep absent -n", prod).is(1).err()).contains("may read there: 3");
         assertThat(shell.run("config grep", "hush".repeat(51)).is(2).err())
                 .contains("at most 200 characters")
@@ -153,6 +154,7 @@ class QuestionsTest {
         assertThat(shell.ok("config compare", staging, prod, "same*")).isEmpty();
         assertThat(shell.run("config compare", staging, prod, "typo").is(2).err())
                 .contains("nothing to compare");
+        assertThat(shell.run("config compare", prod, "typo" + host).is(2).err()).contains("there is no namespace typo");
         assertThat(shell.run("config compare", prod, prod).is(2).err()).contains("another namespace");
     }
 

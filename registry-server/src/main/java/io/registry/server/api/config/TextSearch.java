@@ -1,6 +1,7 @@
 package io.registry.server.api.config;
 
 import com.google.common.collect.Iterators;
+import io.registry.api.text.SavedText;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Glob;
 import io.registry.server.core.config.ConfigOperator;
@@ -125,8 +126,9 @@ final class TextSearch {
             return text.length() / SEARCHED_CHARS_MAX;
         }
         boolean hidden = !showSecrets && Encryption.isSecret(key, entry);
-        Iterator<String> shown =
-                (showSecrets || hidden ? text : Secrets.mask(text)).lines().iterator();
+        Iterator<String> shown = SavedText.stripBom(showSecrets || hidden ? text : Secrets.mask(text))
+                .lines()
+                .iterator();
         List<Line> lines = new ArrayList<>();
         int number = 0;
         int matches = 0;

@@ -2,6 +2,7 @@ package io.registry.server.cli.config;
 
 import io.registry.server.cli.shell.CommandFailure;
 import io.registry.server.cli.shell.Format;
+import io.registry.server.cli.shell.NamespaceOption;
 import io.registry.server.cli.shell.Progress;
 import io.registry.server.cli.shell.ServerOptions;
 import io.registry.server.cli.shell.Subcommand;
@@ -12,7 +13,9 @@ import io.registry.server.remote.Call;
 import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
+import io.registry.server.remote.RemoteServer;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +71,8 @@ public final class CompareCommand implements Subcommand {
                 .with("showSecrets", secrets.areShown());
         ArrayNode json = JsonNodeFactory.instance.arrayNode();
         Progress progress = new Progress(terminal, "comparing");
-        int entries = Scans.follow(server.connect(terminal), call, progress, row -> {
+        RemoteServer remote = server.connect(terminal);
+        int entries = Scans.follow(remote, call, progress, row -> {
             differing++;
             if (format.isJson()) {
                 json.add(row);
@@ -79,6 +83,11 @@ public final class CompareCommand implements Subcommand {
         if (entries == 0) {
             throw new CommandFailure("nothing to compare in " + here + " and " + there
                     + " (expected: entries that you may read in both)");
+        }
+        for (String id : differing == entries ? List.of(here, there) : List.<String>of()) {
+            if (NamespaceOption.isAbsent(terminal, remote, ConfigNames.namespace("NAMESPACE", id))) {
+                return ERROR;
+            }
         }
         if (format.isJson()) {
             terminal.printJson(json);

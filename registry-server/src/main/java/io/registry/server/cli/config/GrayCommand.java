@@ -12,7 +12,6 @@ import io.registry.server.core.model.config.ConfigKey;
 import io.registry.server.core.model.config.GrayRule;
 import io.registry.server.core.push.ListenerState;
 import io.registry.server.core.query.Paging;
-import io.registry.server.remote.ConfigClient;
 import io.registry.server.remote.Entry;
 import io.registry.server.remote.Json;
 import io.registry.server.remote.RemoteException;
@@ -147,7 +146,10 @@ public abstract class GrayCommand extends EntryCommand {
     }
 
     @Command(
-            description = "Lists the gray releases of a namespace, or of an entry.",
+            description = {
+                "Lists the gray releases of a namespace, or of an entry.",
+                "Exits with 1 if that does not exist."
+            },
             footer = "registry config gray list -n prod")
     public static final class ListAll extends ConfigCommand {
 
@@ -160,8 +162,18 @@ public abstract class GrayCommand extends EntryCommand {
         @Override
         public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
             String within = namespace.get(terminal);
-            ConfigClient client = store(terminal).client();
-            List<Entry> releases = name.isEmpty() ? client.releases(within) : client.releases(parse(within, "", name));
+            EntryStore store = store(terminal);
+            ConfigKey key = name.isEmpty() ? null : parse(within, "", name);
+            List<Entry> releases = key == null
+                    ? store.client().releases(within)
+                    : store.client().releases(key);
+            if (releases.isEmpty() && key != null && store.read(key) == null) {
+                terminal.note(noSuchEntry(key));
+                return 1;
+            }
+            if (releases.isEmpty() && key == null && namespace.isAbsent(terminal, store.server())) {
+                return 1;
+            }
             format.print(
                     terminal,
                     releases.stream().map(Entry::json).toList(),

@@ -51,9 +51,10 @@ public final class CommandFailure extends IOException {
     public static String ofCall(RemoteException failure) {
         if (failure.status() >= 100) {
             boolean unknownCall = failure.status() == 501 || failure.reason().startsWith("No endpoint");
-            return "refused with status " + failure.status() + ": "
-                    + (failure.reason().isEmpty() ? NO_REGISTRY : failure.reason())
-                    + (unknownCall ? " (expected: a server of this command's version; upgrade the servers first)" : "");
+            String reason = unknownCall
+                    ? "an unknown call (expected: a server of this command's version; upgrade the servers first)"
+                    : failure.reason();
+            return "refused with status " + failure.status() + ": " + (reason.isEmpty() ? NO_REGISTRY : reason);
         }
         if (failure.requiresTls()) {
             return failure.getMessage() + " (expected: --ca-file with the certificate of its authority, or https://"

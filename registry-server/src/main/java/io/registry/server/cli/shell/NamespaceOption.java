@@ -25,7 +25,11 @@ public final class NamespaceOption {
 
     /** Says so if the namespace does not exist for the caller. */
     public boolean isAbsent(Terminal terminal, RemoteServer server) throws IOException, InterruptedException {
-        String id = get(terminal);
+        return isAbsent(terminal, server, get(terminal));
+    }
+
+    public static boolean isAbsent(Terminal terminal, RemoteServer server, String id)
+            throws IOException, InterruptedException {
         boolean absent = server.call(Call.get("v3/admin/core/namespace/visible"))
                 .valueStream()
                 .noneMatch(row -> Json.text(row, "namespaceId").equals(id));
