@@ -9,10 +9,8 @@ import io.registry.server.core.config.ChangeSet.Outcome;
 import io.registry.server.core.config.ChangeSet.Result;
 import io.registry.server.core.event.Origin;
 import io.registry.server.core.model.config.ChangeSetMark;
-import io.registry.server.core.model.config.ConfigEdit;
 import io.registry.server.core.model.config.ConfigEntry;
 import io.registry.server.core.model.config.ConfigKey;
-import io.registry.server.core.model.config.ConfigVersion;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
@@ -120,18 +118,11 @@ public final class ChangeSets {
     private ConfigStep step(Item item, PersistentState state) {
         ConfigKey key = item.key();
         ConfigEntry before = state.configuration().get(key);
-        ConfigEdit edit = item.draft() == null ? null : configuration.checked(key, item.draft(), before, "");
-        ConfigVersion version = item.version();
-        if (version != null) {
-            edit = configuration.history().edit(state, version);
-        }
+        ConfigStep step = item.draft() == null
+                ? configuration.history().step(state, key, before, item.version())
+                : ConfigStep.of(key, before, configuration.checked(key, item.draft(), before, ""), ids.getAsLong(), 0);
         checkExpected(item.expectedMd5(), before);
-        return new ConfigStep(
-                key,
-                before == null ? null : before.writeId(),
-                edit,
-                ids.getAsLong(),
-                version != null && edit == null ? version.id() : 0);
+        return step;
     }
 
     /** The error does not give the present MD5, since the caller need not be allowed to read the entry. */

@@ -15,6 +15,7 @@ import io.registry.server.core.model.config.TwoWrites;
 import io.registry.server.core.model.config.WriteContext;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.core.persistent.ConfigCommand;
+import io.registry.server.core.persistent.ConfigStep;
 import io.registry.server.core.persistent.PersistentLog;
 import io.registry.server.core.persistent.PersistentState;
 import io.registry.server.core.persistent.PersistentStore;
@@ -223,9 +224,15 @@ public final class HistoryOperator {
                 });
     }
 
+    /** Returns the step that replaces an entry with a version. Without one, that deletes it. */
+    ConfigStep step(
+            PersistentState state, ConfigKey key, @Nullable ConfigEntry present, @Nullable ConfigVersion version) {
+        ConfigEdit edit = version == null ? null : edit(state, version);
+        return ConfigStep.of(key, present, edit, ids.getAsLong(), version == null || edit != null ? 0 : version.id());
+    }
+
     /** Returns what a command must carry to restore a version; null if its id is enough. */
-    @Nullable
-    ConfigEdit edit(PersistentState state, ConfigVersion version) {
+    private @Nullable ConfigEdit edit(PersistentState state, ConfigVersion version) {
         ConfigKey key = version.key();
         ConfigEntry entry = version.entry();
         if (encryption.lacks(key, entry)) {
@@ -314,21 +321,33 @@ public final class HistoryOperator {
             if (plan.steps().isEmpty()) {
                 return CompletableFuture.completedFuture(plan);
             }
-            return log.propose(
-                            new ConfigCommand.RewindNamespace(plan.namespace(), plan.atMillis(), plan.token(), context))
-                    .thenCompose(result -> {
-                        if (result == CommandResult.DONE) {
-                            return CompletableFuture.completedFuture(plan);
-                        }
-                        if (attempts == 1) {
-                            throw new RegistryException(
-                                    ErrorCode.ILLEGAL_STATE,
-                                    "namespace " + plan.namespace()
-                                            + ": changed by other writes (expected: a pause in them; nothing was taken back)");
-                        }
-                        return rewind(origin, attempts - 1, planner);
-                    });
+            return log.propose(command(plan, context)).thenCompose(result -> {
+                if (result == CommandResult.DONE) {
+                    return CompletableFuture.completedFuture(plan);
+                }
+                if (attempts == 1) {
+                    throw new RegistryException(
+                            ErrorCode.ILLEGAL_STATE,
+                            "namespace " + plan.namespace()
+                                    + ": changed by other writes (expected: a pause in them; nothing was taken back)");
+                }
+                return rewind(origin, attempts - 1, planner);
+            });
         });
+    }
+
+    /** Members store the bytes of the versions, so a rewind that has to encrypt a text goes as a change set. */
+    private ConfigCommand command(Rewind plan, WriteContext context) {
+        if (plan.steps().stream()
+                .noneMatch(step -> step.version() != null
+                        && encryption.lacks(step.key(), step.version().entry()))) {
+            return new ConfigCommand.RewindNamespace(plan.namespace(), plan.atMillis(), plan.token(), context);
+        }
+        PersistentState state = store.state();
+        List<ConfigStep> steps = plan.steps().stream()
+                .map(step -> step(state, step.key(), step.current(), step.version()))
+                .toList();
+        return new ConfigCommand.ChangeConfigs(steps, context);
     }
 
     private static int count(Rewind plan, Rewind.Action action) {

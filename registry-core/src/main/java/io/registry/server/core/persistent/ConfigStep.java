@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 public record ConfigStep(
         ConfigKey key, @Nullable Long replaces, @Nullable ConfigEdit edit, long writeId, long versionId) {
 
+    public static ConfigStep of(
+            ConfigKey key, @Nullable ConfigEntry present, @Nullable ConfigEdit edit, long writeId, long versionId) {
+        return new ConfigStep(key, present == null ? null : present.writeId(), edit, writeId, versionId);
+    }
+
     /** Returns whether the entry is as it was checked, and the version is still there. */
     public boolean fits(PersistentState state) {
         ConfigEntry present = state.configuration().get(key);

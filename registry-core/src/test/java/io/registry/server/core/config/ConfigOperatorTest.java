@@ -125,6 +125,23 @@ class ConfigOperatorTest {
         assertThat(Objects.requireNonNull(configuration.get(key)).text()).isEqualTo("terces");
     }
 
+    @Test
+    void aRewindEncryptsATextFromBeforeTheEncryption() {
+        store.apply(FeatureLevel.commit(FeatureLevel.SUPPORTED));
+        ConfigKey key = new ConfigKey("", "G", "cipher-aes-a");
+        ConfigKey added = new ConfigKey("", "G", "added");
+        await(configuration.publish(ALICE, key, text("secret"), ""));
+        publish(text("good"), "");
+        long then = entry().changedMillis();
+        time.advance(Duration.ofSeconds(1));
+        ConfigOperator encrypting = operator(log, new Reversing());
+        List.of(key, KEY, added).forEach(each -> await(encrypting.publish(ALICE, each, text("later"), "")));
+
+        await(encrypting.history().rewind(ALICE, "", then, null, true));
+
+        assertThat(configuration.all().values()).map(ConfigEntry::text).containsExactly("good", "terces");
+    }
+
     private static final class Reversing implements TextCipher {
         @Override
         public String newDataKey() {
