@@ -122,7 +122,7 @@ class QuestionsTest {
             a.properties | u=x://a:hush@b~k v               | k:v                      | u: x://a:********@b in staging, missing in prod
             a.properties | a=1~#---~a=3                     | a=2~#---~a=3             | a: 1 in staging, 2 in prod
             a.json       | {"a":[{"b":1}],"c":{}}           | {"c":{},"a":[{"b":"1"}]} | a[0].b: 1 in staging, "1" in prod
-            cipher-a.yml | a: hush                          | b: hush~a: hush          | b: missing in staging, ******** in prod
+            a.yaml       | pwd: &p hushed~auth: *p          | pwd: hushed              | auth: ******** in staging, missing in prod
             """)
     void compareShowsTheKeysThatDiffer(String name, String ofStaging, String ofProd, String difference) {
         put(staging, "G/" + name, ofStaging.replace('~', '\n'));
@@ -139,6 +139,8 @@ class QuestionsTest {
                     put(staging, "G/" + name, text);
                     put(prod, "G/" + name, "a: 1");
                 });
+        put(staging, "G/cipher-a.properties", "hush");
+        put(prod, "G/cipher-a.properties", "hush2");
         put(staging, "G/new", "hush");
         put(prod, "H/old", "hush");
 
@@ -146,6 +148,7 @@ class QuestionsTest {
                 .containsExactly(
                         "G/bad.yaml: the texts differ, and cannot be read by key",
                         "G/big.yaml: the texts differ, and cannot be read by key",
+                        "G/cipher-a.properties: the texts differ, and cannot be read by key",
                         "G/new: only in staging",
                         "G/plain: the texts differ, and cannot be read by key",
                         "H/old: only in prod");
