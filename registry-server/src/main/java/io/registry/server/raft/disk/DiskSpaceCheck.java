@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 public record DiskSpaceCheck(DiskBudget disk, PersistentStore store) {
 
-    /** Any command that only names its target is shorter. */
+    /** Any command that only names one target is shorter. */
     private static final int REMOVAL_BYTES_MAX = 4 << 10;
 
     /** Throws {@code STORAGE} unless there is room. A removal may use the reserve, because it makes room. */
@@ -34,10 +34,12 @@ public record DiskSpaceCheck(DiskBudget disk, PersistentStore store) {
     }
 
     private boolean isRemoval(byte[] entry) {
-        if (entry.length > REMOVAL_BYTES_MAX) {
+        PersistentCommand command = CommandCodec.decode(ByteBuffer.wrap(entry));
+        if (entry.length > REMOVAL_BYTES_MAX
+                && !(command instanceof ConfigCommand.ChangeConfigs set
+                        && set.steps().stream().allMatch(step -> step.edit() == null && step.versionId() == 0))) {
             return false;
         }
-        PersistentCommand command = CommandCodec.decode(ByteBuffer.wrap(entry));
         // Versions do not count as growth, but they may be what keeps a snapshot from fitting.
         return command instanceof ConfigCommand.TrimHistory
                 || command instanceof ConfigCommand.PurgeHistory
