@@ -368,6 +368,20 @@ public final class AccessPolicy {
         return readableKeys(caller, Resource.entries(Resource.ALL), Resource::of);
     }
 
+    /** Counts those of a namespace's entries. It visits them only for a caller who may read a part. */
+    public int countReadable(Principal caller, Set<ConfigKey> entries) {
+        if (entries.isEmpty()) {
+            return 0;
+        }
+        Resource all = Resource.entries(entries.iterator().next().namespace());
+        if (mayInspect(caller, all)) {
+            return entries.size();
+        }
+        return mayBrowse(caller, all)
+                ? (int) entries.stream().filter(readableEntries(caller)).count()
+                : 0;
+    }
+
     /** Like {@link #readableEntries}. */
     public Predicate<ServiceKey> readableServices(Principal caller) {
         return readableKeys(caller, Resource.EVERYTHING, Resource::of);

@@ -16,6 +16,7 @@ import io.registry.server.core.service.ServiceManager;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,11 +70,9 @@ public final class NamespaceOperator {
         return List.copyOf(ids);
     }
 
-    /** Counts the configuration entries of a namespace. The tree knows the size of a range without visiting it. */
-    public int entries(String namespace, Predicate<ConfigKey> counted) {
-        return (int) ConfigKey.within(namespace, store.state().configuration()).keySet().stream()
-                .filter(counted)
-                .count();
+    /** Returns the configuration entries of a namespace. The tree knows the size of a range without visiting it. */
+    public Set<ConfigKey> entries(String namespace) {
+        return ConfigKey.within(namespace, store.state().configuration()).keySet();
     }
 
     /** Returns a key between those of a namespace and those of the next one. */
@@ -157,7 +156,7 @@ public final class NamespaceOperator {
 
     private boolean isInUse(String id) {
         return !services.services(id).isEmpty()
-                || entries(id, any -> true) > 0
+                || !entries(id).isEmpty()
                 || !store.state().gray().within(id).isEmpty()
                 || !store.state().traffic().rulesOf(id).isEmpty();
     }
@@ -177,7 +176,7 @@ public final class NamespaceOperator {
 
     private CompletionStage<@Nullable Void> deleteIfUnused(String id) {
         checkNone(id, instances(id, any -> true), "instance", "instances");
-        checkNone(id, id.isEmpty() ? 0 : entries(id, any -> true), "configuration entry", "configuration entries");
+        checkNone(id, id.isEmpty() ? 0 : entries(id).size(), "configuration entry", "configuration entries");
         checkNone(id, id.isEmpty() ? 0 : store.state().gray().within(id).size(), "gray release", "gray releases");
         return find(id) == null
                 ? removeRules(id)

@@ -297,7 +297,7 @@ public final class NamespaceRoutes {
     }
 
     private Row row(HttpCall call, String id, String name, String description, int type) {
-        int entries = namespaces.entries(id, policy.readableEntries(call.caller()));
+        int entries = policy.countReadable(call.caller(), namespaces.entries(id));
         return new Row(id, name, description.isEmpty() ? null : description, 200, entries, type);
     }
 }

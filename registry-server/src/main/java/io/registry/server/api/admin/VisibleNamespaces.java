@@ -81,6 +81,6 @@ final class VisibleNamespaces {
                 namespaces.exists(id),
                 services ? namespaces.services(id, policy.readableServices(caller)) : null,
                 services ? namespaces.instances(id, policy.readableServices(caller)) : null,
-                entries ? namespaces.entries(id, policy.readableEntries(caller)) : null);
+                entries ? policy.countReadable(caller, namespaces.entries(id)) : null);
     }
 }

@@ -49,7 +49,7 @@ public final class UsedNamespaces {
         Set<String> used = new TreeSet<>(namespaces.unnamed());
         namespaces.all().stream()
                 .map(Namespace::id)
-                .filter(id -> namespaces.entries(id, any -> true) > 0 || namespaces.hasInstances(id))
+                .filter(id -> !namespaces.entries(id).isEmpty() || namespaces.hasInstances(id))
                 .forEach(used::add);
         used.addAll(subscribed());
         used.addAll(ofOthers);
