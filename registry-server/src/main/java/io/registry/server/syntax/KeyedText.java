@@ -1,5 +1,6 @@
 package io.registry.server.syntax;
 
+import io.registry.api.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ final class KeyedText {
     /** Returns null if the text is malformed or too large, or its format has no keys. */
     static @Nullable SortedMap<String, String> of(Syntax syntax, String text, LongSupplier nanos) {
         List<@Nullable Object> documents = new ArrayList<>();
-        if (text.length() > TEXT_CHARS_MAX || !parse(syntax, Syntax.withoutBom(text), new Deadline(nanos), documents)) {
+        if (text.length() > TEXT_CHARS_MAX
+                || !parse(syntax, SavedText.stripBom(text), new Deadline(nanos), documents)) {
             return null;
         }
         KeyedText keyed = new KeyedText(syntax == Syntax.JSON ? "\"" : "");

@@ -1,6 +1,7 @@
 package io.registry.server.syntax;
 
 import io.registry.api.error.RegistryException;
+import io.registry.api.text.SavedText;
 import io.registry.server.core.config.ConfigOperator;
 import java.util.List;
 import java.util.Locale;
@@ -37,17 +38,13 @@ public enum Syntax {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    static String withoutBom(String text) {
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
-
     /**
      * Checks a text. This can take seconds.
      *
      * @throws RegistryException {@code OVER_LIMIT} if it takes too long
      */
     public SyntaxReport check(String text, LongSupplier nanos) {
-        String body = withoutBom(text);
+        String body = SavedText.stripBom(text);
         Deadline deadline = new Deadline(nanos);
         Slips slips = new Slips(body);
         SyntaxError error = switch (this) {

@@ -34,14 +34,14 @@ record Interim(@Nullable Draft draft, String obstacle) {
 
     /** Returns the text of an earlier entry with an empty line. */
     static Interim of(Encryption encryption, ConfigKey key, @Nullable ConfigEntry present, ConfigEntry earlier) {
-        String text = plain(encryption, key, earlier);
+        String text = encryption.readable(key, earlier);
         Draft draft = new Draft(text, earlier.type(), "", null, null, null);
         return text == null ? ENCRYPTED : of(encryption, key, present, draft);
     }
 
     /** Returns the text of a valid draft with an empty line. */
     static Interim of(Encryption encryption, ConfigKey key, @Nullable ConfigEntry present, Draft draft) {
-        if (!draft.encryptedDataKey().isEmpty() || present != null && plain(encryption, key, present) == null) {
+        if (!draft.encryptedDataKey().isEmpty() || present != null && encryption.readable(key, present) == null) {
             return ENCRYPTED;
         }
         String text = Objects.requireNonNull(draft.text());
@@ -55,7 +55,7 @@ record Interim(@Nullable Draft draft, String obstacle) {
             return OTHER_FORMAT;
         }
         // A write that changes nothing would leave no version for the second one to continue.
-        return present != null && padded.equals(plain(encryption, key, present))
+        return present != null && padded.equals(encryption.readable(key, present))
                 ? of(encryption, key, present, draft.withText(padded, ""))
                 : new Interim(draft.withText(padded, ""), "");
     }
@@ -65,7 +65,7 @@ record Interim(@Nullable Draft draft, String obstacle) {
      * because a client's last good call may have been for the placeholder of an earlier deletion.
      */
     static Interim placeholder(Encryption encryption, ConfigKey key, ConfigEntry present) {
-        String text = plain(encryption, key, present);
+        String text = encryption.readable(key, present);
         Syntax syntax = text == null ? null : syntax(key, present.type(), SavedText.stripBom(text));
         if (syntax == null) {
             return text == null ? ENCRYPTED : OTHER_FORMAT;
@@ -77,11 +77,6 @@ record Interim(@Nullable Draft draft, String obstacle) {
         };
         String placeholder = format.formatted(TwoWrites.PLACEHOLDER, present.changedMillis());
         return new Interim(new Draft(placeholder, null, "", null, null, null), "");
-    }
-
-    /** Returns null if a client has encrypted the text. */
-    static @Nullable String plain(Encryption encryption, ConfigKey key, ConfigEntry entry) {
-        return entry.encryptedDataKey().isEmpty() ? entry.text() : encryption.decrypt(key, entry);
     }
 
     /** If neither type nor name tells the format, the application's settings do. Then the text must look like one. */

@@ -246,7 +246,7 @@ final class Rollbacks {
                             : configuration.gray().publish(call.origin(), key, release, null, draft, replaced));
             ConfigEntry now = stored();
             // If somebody else has written since, the second write fails on its condition.
-            boolean ours = now != null && Objects.equals(Interim.plain(encryption, key, now), draft.text());
+            boolean ours = now != null && Objects.equals(encryption.readable(key, now), draft.text());
             return Map.of(key, ours ? md5(now) : "replaced");
         }
 
