@@ -116,6 +116,33 @@ class ChangeSetIT extends WithImports {
     }
 
     @Test
+    void anUndoingIsOneRefreshAlsoIfItBringsBackAnEntry() {
+        commit("spring.config.import=registry:" + B + "\na=1", FLAGS + "b=1");
+        App app = start("registry:" + A);
+        commit(FLAGS + "a=2", "");
+        app.awaitValue("a", "2");
+
+        String history = "http://" + server + "/nacos/v3/admin/cs/history/";
+        String versions = http.get()
+                .uri(history + "list?groupName=DEFAULT_GROUP&dataId=" + A + "&namespaceId=" + namespace)
+                .retrieve()
+                .body(String.class);
+        String id = JsonMapper.shared()
+                .readTree(versions)
+                .at("/data/pageItems/0/changeSetId")
+                .asString();
+        http.post()
+                .uri(history + "undo?id=" + id + "&namespaceId=" + namespace)
+                .retrieve()
+                .toBodilessEntity();
+
+        awaitListeners("\"state\":\"applied\"", "\"state\":\"applied\"");
+        await("refreshed", () -> changes(app).size() == 2);
+        assertThat(List.of(app.get("a"), app.get("b"), app.get("size"))).containsExactly("1", "1", "7");
+        assertThat(changes(app)).containsOnly(Set.of("a", "b"));
+    }
+
+    @Test
     void aSetMayDeleteAnEntryTogetherWithItsImport() {
         commit("spring.config.import=registry:" + B, FLAGS);
         App app = start("registry:" + A);
