@@ -154,6 +154,7 @@ final class TcpPort implements AutoCloseable {
         private final SocketChannel channel;
         private final InetAddress from;
         private long activeNanos;
+        private boolean awaitsQuery;
 
         Connection(SocketChannel channel) {
             this.channel = channel;
@@ -183,11 +184,23 @@ final class TcpPort implements AutoCloseable {
 
         /** A task of its own, so that a busy connection cannot keep the others waiting. */
         private void readNext() {
-            channel.eventLoop().execute(channel::read);
+            channel.eventLoop().execute(() -> {
+                awaitsQuery = true;
+                channel.read();
+            });
+        }
+
+        /** The flow control forgets a read that has brought only a part of a query. */
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            if (awaitsQuery) {
+                channel.read();
+            }
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
+            awaitsQuery = false;
             if (!channel.isOpen()) {
                 return;
             }

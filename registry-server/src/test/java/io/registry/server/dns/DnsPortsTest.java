@@ -135,6 +135,22 @@ class DnsPortsTest {
     }
 
     @Test
+    void aQueryThatArrivesByteByByteIsAnswered() throws IOException {
+        open(TcpPort.Limits.DEFAULTS);
+        Socket socket = ask(connect());
+        Socket other = connect();
+
+        for (byte each : frames("orders", Type.A, 2)) {
+            socket.getOutputStream().write(each);
+            // One thread serves both, so it reads each byte by itself.
+            ask(other);
+        }
+
+        assertThat(read(socket).getHeader().getID()).isZero();
+        assertThat(read(socket).getHeader().getID()).isOne();
+    }
+
+    @Test
     void aConnectionWithoutACompleteQueryIsClosed() throws IOException {
         open(TcpPort.Limits.DEFAULTS);
         Socket active = connect();
