@@ -53,9 +53,11 @@ public final class Tokens {
 
     static final String EXPIRED = RegistryEvent.Refused.EXPIRED;
 
-    private static final int LENGTH_MAX = 2_048;
     private static final int CACHED_MAX = 16_384;
     private static final int VERSION_BYTES = 8;
+
+    /** Nimbus skips the characters that Base64 lacks. */
+    private static final Pattern FORM = Pattern.compile("[\\w.-]{1,2048}");
 
     private static final Pattern PAYLOAD =
             Pattern.compile("\\{\"sub\":\"([^\"\\\\]{1,256})\",\"exp\":(\\d{1,12}),\"ver\":\"([0-9a-f]{16})\""
@@ -190,7 +192,7 @@ public final class Tokens {
     }
 
     private Identity verify(String token, Predicate<Principal> inGrace) {
-        if (token.length() > LENGTH_MAX) {
+        if (!FORM.matcher(token).matches()) {
             return Identity.unknown("token invalid!");
         }
         JOSEObject parsed;

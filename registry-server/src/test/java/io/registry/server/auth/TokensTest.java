@@ -45,6 +45,16 @@ class TokensTest {
     }
 
     @Test
+    void aTokenWithCharactersBeyondBase64IsRefused() {
+        Tokens tokens = tokens(List.of());
+        String token = tokens.issue(nacos);
+        int last = token.lastIndexOf('.') + 1;
+
+        assertThat(List.of(token + "\"", token + "!!", token.substring(0, last) + "*" + token.substring(last)))
+                .allSatisfy(each -> assertThat(tokens.check(each).problem()).isEqualTo("token invalid!"));
+    }
+
+    @Test
     void tokenOfTheGeneratedKeyStaysValidBesideConfiguredKeys() {
         String before = tokens(List.of()).issue(nacos);
         pass(Duration.ofMinutes(30));
