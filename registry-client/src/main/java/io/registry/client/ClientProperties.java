@@ -175,12 +175,11 @@ public final class ClientProperties {
         for (String key : new TreeSet<>(given.stringPropertyNames())) {
             String name = BYTE_ORDER_MARK.matcher(key).replaceFirst("");
             String value = given.getProperty(key, "");
-            OptionalInt strange =
-                    name.codePoints().filter(c -> c < ' ' || c > '~').findFirst();
+            OptionalInt strange = TypedText.strangeInName(name, value);
             if (isKnown(name)) {
                 // A key without the mark sorts first, and wins.
                 known.putIfAbsent(name, value(name, value));
-            } else if (strange.isPresent() && !name.startsWith("#") && !name.startsWith("!")) {
+            } else if (strange.isPresent()) {
                 // It may hide one of ours, and after a full-width = it includes the value.
                 String finding = "has the character U+%04X".formatted(strange.getAsInt());
                 throw ClientOptions.invalid(

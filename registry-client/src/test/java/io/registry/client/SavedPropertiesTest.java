@@ -60,6 +60,14 @@ class SavedPropertiesTest {
                 .hasMessageNotContaining("hush");
     }
 
+    @Test
+    void aCommentOrBlankLineWithAFullWidthSpaceIsNoName() throws IOException {
+        Properties decoded = new Properties();
+        decoded.load(new StringReader("serverAddr=a\n\u3000\n\u3000# one\n\u00a0 # two\n\uff03 three\nnamespace=prod"));
+
+        assertThat(options(decoded).namespace()).isEqualTo("prod");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -1,5 +1,6 @@
 package io.registry.api.text;
 
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -49,6 +50,12 @@ public final class TypedText {
             }
         }
         return plain.toString();
+    }
+
+    /** Returns the first character beyond ASCII in a property's name, unless its line is an indented comment or blank. */
+    public static OptionalInt strangeInName(String name, String value) {
+        boolean setting = !strip(plain(name + value)).matches("(?s)([#!].*)?");
+        return name.codePoints().filter(c -> setting && (c < ' ' || c > '~')).findFirst();
     }
 
     /** Returns the text for a message, with {@code <U+00A0>} and the like for what a reader would overlook. */

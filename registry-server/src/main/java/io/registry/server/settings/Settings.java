@@ -166,11 +166,10 @@ public final class Settings {
         add(new Given(name, value, origin, undecoded, earlier), source.getName(), variable);
     }
 
-    /** A setting with such a name would be ignored in silence. An indented comment or blank line is no setting. */
+    /** A setting with such a name would be ignored in silence. */
     private static void checkName(String name, String value, String origin) {
-        OptionalInt strange = name.codePoints().filter(c -> c < ' ' || c > '~').findFirst();
-        if (strange.isPresent()
-                && !TypedText.strip(TypedText.plain(name + value)).matches("(?s)([#!].*)?")) {
+        OptionalInt strange = TypedText.strangeInName(name, value);
+        if (strange.isPresent()) {
             String shown = FOR_US.matcher(name).matches() ? SecretText.unknownName(TypedText.strip(name)) : "a name";
             throw new StartupException("%s: has the character U+%04X (expected: only ASCII up to the value; from %s)"
                     .formatted(shown, strange.getAsInt(), origin));
@@ -435,7 +434,7 @@ public final class Settings {
         return literal(name, "");
     }
 
-    /** Returns a text that must be equal on all members, and so also on those of 1.7.0. */
+    /** Returns a text that must be equal on all members, and so also on those of 1.7.0. That check goes in 2.1.0. */
     String shared(String name, String fallback) {
         String value = literal(name, fallback);
         Given given = find(name);
