@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -152,6 +153,39 @@ class BackupFileTest {
         assertThat(kept)
                 .hasSizeBetween(9, 11)
                 .isEqualTo(saved.history().versions(key).subList(0, kept.size()));
+    }
+
+    @Test
+    void aRestoredHistoryEvictsAsTheOneThatWasSaved() throws IOException {
+        PersistentStore saved = new PersistentStore();
+        IntStream.range(0, 300).mapToObj(BackupFileTest::churn).forEach(saved::apply);
+        PersistentStore restored = new PersistentStore();
+        restore(check(bytes(saved.state())), restored, Long.MAX_VALUE);
+        assertThat(saved.state().history().size()).isBetween(20, 150);
+
+        for (int step = 300; step < 600; step++) {
+            saved.apply(churn(step));
+            restored.apply(churn(step));
+
+            assertThat(restored.state().history().all())
+                    .as("step %s", step)
+                    .containsExactlyElementsOf(saved.state().history().all().toList());
+        }
+    }
+
+    /** People edit entries, Dubbo rewrites its definitions, and previews come and go, in a history of 64 KB. */
+    private static PersistentCommand churn(int step) {
+        WriteContext context = new WriteContext("ann", "", step + 1, step + 1, 30, 64 << 10, HistoryRules.CURRENT);
+        ConfigKey key = switch (step % 4) {
+            case 0 -> new ConfigKey("", "G", "edited-" + step % 5);
+            case 1 -> new ConfigKey("", "dubbo", "com.example.Stock" + step % 7 + ":::provider:shop");
+            default -> new ConfigKey("preview-" + step / 12, "G", "app-" + step / 4);
+        };
+        ConfigEdit edit =
+                new ConfigEdit("x".repeat(200 + step % 9 * 150), "md5-" + step, null, "", null, "", null, null);
+        return step % 4 == 3
+                ? new ConfigCommand.DeleteConfig(key, context)
+                : new ConfigCommand.PublishConfig(key, edit, null, context);
     }
 
     @Test
