@@ -39,7 +39,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          # The tests of upgrades build earlier releases.
+          # The tests of upgrades build the previous release.
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:

@@ -123,7 +123,7 @@ public final class PasswordMemory {
     private final Cache<String, Verdict> acceptedByName =
             CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 
-    /** Only {@link #update} uses it, under the lock, because even a read could bring an earlier value back. */
+    /** Only {@link #update} uses it, under the lock. */
     private final Cache<String, List<Right>> rightById =
             CacheBuilder.newBuilder().maximumSize(CACHED_MAX).build();
 

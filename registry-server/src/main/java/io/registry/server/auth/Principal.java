@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The identity behind an action, on the member that receives the call and on those that execute it.
  *
- * @param name the user name or node id; empty if anonymous
+ * @param name the user name; empty if anonymous
  * @param token the API token that the user acts through, if any
  * @param proof for the login or JWT of an external user; otherwise null
  */

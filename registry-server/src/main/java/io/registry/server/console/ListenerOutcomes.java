@@ -18,18 +18,17 @@ import java.util.stream.Stream;
  */
 record ListenerOutcomes(String grayName, Map<String, Integer> states, int retryingClients, int undecidedClients) {
 
-    static ListenerOutcomes of(String grayName, ListenerState state, Refresh refresh, int count) {
+    static ListenerOutcomes of(String grayName, ListenerState state, Refresh refresh) {
         return new ListenerOutcomes(
                 grayName,
-                count == 0 ? Map.of() : Map.of(state.externalName(), count),
-                refresh == Refresh.RETRYING ? count : 0,
-                refresh == Refresh.UNDECIDED ? count : 0);
+                Map.of(state.externalName(), 1),
+                refresh == Refresh.RETRYING ? 1 : 0,
+                refresh == Refresh.UNDECIDED ? 1 : 0);
     }
 
     /** Returns one for each text. */
     static List<ListenerOutcomes> summed(Stream<ListenerOutcomes> parts) {
-        return List.copyOf(parts.filter(part -> !part.states.isEmpty())
-                .collect(Collectors.toMap(
+        return List.copyOf(parts.collect(Collectors.toMap(
                         ListenerOutcomes::grayName, part -> part, ListenerOutcomes::plus, TreeMap::new))
                 .values());
     }

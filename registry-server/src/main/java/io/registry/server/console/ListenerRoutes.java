@@ -288,8 +288,7 @@ final class ListenerRoutes {
                                 .map(each -> ListenerOutcomes.of(
                                         each.getKey().textName(),
                                         each.getKey().knownState(),
-                                        each.getValue().refresh(),
-                                        1)))
+                                        each.getValue().refresh())))
                         : null);
     }
 

@@ -4,7 +4,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** HMAC-SHA256, which every Java runtime has, and which signs frames, tokens and notifications. */
+/** HMAC-SHA256, which every Java runtime has, and which signs frames and notifications. */
 public final class Hmac {
 
     private static final String ALGORITHM = "HmacSHA256";

@@ -7,7 +7,7 @@ package io.registry.server.notify;
  * @param sinceMillis a time at which the history had no later version
  * @param afterGap whether versions up to {@code lastId} were lost, and the target has not been told
  * @param unknownSinceMillis when a leader found that its settings lack this target; 0 while they have it
- * @param sentMillis when the target last accepted a message; 0 if that is unknown, as after a leader of 1.4.0
+ * @param sentMillis when the target last accepted a message; 0 if that is unknown
  */
 record Cursor(
         long createdMillis,

@@ -59,6 +59,7 @@ public record AccessSettings(
                 throw settings.refusal(ADMIN_PASSWORD, "***", rule);
             });
         }
+        // The advice on 1.7.0 goes in 2.1.0.
         settings.refuseKnown(
                 KEYS,
                 "Replacing the key ends the logins that it has signed, so restart the applications then. To avoid that,"

@@ -51,7 +51,7 @@ public record ClusterSettings(
     private static final String SECOND_SECRET = "registry.cluster.second-secret";
     private static final String STATEFUL_SET = "registry.cluster.stateful-set";
 
-    /** This version cannot take part in the change, since it accepts the old secret in neither setting. */
+    /** This version cannot take part in the change, since it accepts the old secret in neither setting. The advice on 1.7.0 goes in 2.1.0. */
     static final String CHANGE_SECRET =
             "If a cluster runs with it, stop all members, and start them with the new secret."
                     + " To avoid that pause, change it by rolling restarts of 1.7.0 before you upgrade:"

@@ -71,6 +71,7 @@ public final class ChangeSets {
         return isFinalized() ? ChangeSet.ENTRIES_MAX : 1;
     }
 
+    /** This condition goes in 2.1.0. */
     private boolean isFinalized() {
         return log.featureLevel() >= FeatureLevel.VERSION_2_0;
     }

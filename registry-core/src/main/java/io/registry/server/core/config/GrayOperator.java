@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Starts, changes and ends gray releases. A write fails with {@code NOT_READY} while a member is too old for them, and
- * like a publication if an expected MD5 differs.
+ * Starts, changes and ends gray releases. A write fails like a publication if an expected MD5 differs.
  *
  * <p><b>Threading</b>: thread-safe; blocks only where the {@link ConfigOperator.TextCheck} does.
  */

@@ -1,5 +1,6 @@
 package io.registry.server.raft.port;
 
+import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
 import java.time.Duration;
@@ -44,7 +45,9 @@ public final class ForeignNodes {
 
     /** Returns what this node says of itself now. */
     Introduction own() {
-        return Introduction.of(self, known.get(), lineage.get());
+        KnownMembers now = known.get();
+        List<NodeId> ids = now.members().stream().map(ClusterMember::id).toList();
+        return new Introduction(self.http(), now.clusterId(), ids, lineage.get());
     }
 
     /** Returns whether a node belongs to another cluster, and remembers the answer. */

@@ -1,7 +1,6 @@
 package io.registry.server.raft.port;
 
 import io.registry.distro.model.NodeId;
-import io.registry.server.core.member.ClusterMember;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param lineage unknown until the log is opened
  */
 public record Introduction(String http, String clusterId, List<NodeId> members, Lineage lineage) {
-
-    static Introduction of(ClusterMember node, KnownMembers known, Lineage lineage) {
-        return new Introduction(
-                node.http(),
-                known.clusterId(),
-                known.members().stream().map(ClusterMember::id).toList(),
-                lineage);
-    }
 
     /** Returns whether a node that has heard an earlier introduction need not hear this one. */
     boolean repeats(@Nullable Introduction earlier) {
