@@ -68,7 +68,7 @@ public final class RewindCommand extends ConfigCommand {
     @Override
     public int run(Terminal terminal) throws UsageError, IOException, InterruptedException {
         wait.check(dryRun);
-        long at = millis();
+        long at = millis(Instant.ofEpochMilli(terminal.wallMillis()));
         String within = namespace.get(terminal);
         EntryStore store = storeToChange(terminal, "");
         Map<String, String> params = Map.of("namespaceId", within, "atMillis", Long.toString(at));
@@ -106,8 +106,7 @@ public final class RewindCommand extends ConfigCommand {
         return wait.report(terminal, format, plan.without("token"), line, true);
     }
 
-    private long millis() throws UsageError {
-        Instant now = Instant.now();
+    private long millis(Instant now) throws UsageError {
         if (time.matches("\\d+[a-z]")) {
             return Math.max(0, now.minus(Durations.parse("TIME", time)).toEpochMilli());
         }
