@@ -1,6 +1,7 @@
 package io.registry.server.core.config;
 
 import com.google.common.hash.Hashing;
+import io.registry.api.check.Names;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
@@ -42,6 +43,9 @@ record Drafts(PersistentStore store, int textBytesMax) {
         if (text == null || text.isBlank()) {
             throw invalid(
                     "content is blank ", text != null && text.length() > ADDITION_MAX ? "..." : text, "some text");
+        }
+        if (!Names.isText(text)) {
+            throw invalid("content", "half a surrogate pair", "text");
         }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         checkSize(bytes);

@@ -90,6 +90,15 @@ class ChangeSetTest {
     }
 
     @Test
+    void halfACharacterIsRefusedInsteadOfReplaced() {
+        String body = RecordJson.MAPPER.writeValueAsString(Map.of("entries", List.of(put("G/a", "", "HALF"))));
+
+        Response refusal = http.json(body.replace("HALF", "\\ud83d")).post(CHANGES + "?namespaceId=" + namespace);
+
+        assertThat(refusal.expect(400).body()).contains("content: half a surrogate pair");
+    }
+
+    @Test
     void aRefusalNamesEveryEntryAtFaultAndChangesNothing() {
         send(CHANGES, put("G/a", "", "a"), put("G/b", "", "b")).ok();
         Object fine = put("G/fine", "", "fine");
