@@ -14,6 +14,7 @@ const CLUE = new RegExp(
   [
     /(?<url>:\/\/[^\s:/@]{0,200})(?::(?<password>[^\s/]{1,200})@|(?=[:/]))/.source,
     /jdbc:oracle:\w{1,8}:[^\s/@]{1,200}\/(?<oracle>"[^"\r\n]{1,200}"|[^\s@]{1,200})@/.source,
+    /:(?<dsn>[^\s"']{1,200})@(?=(?:tcp|unix)\()/.source,
     /(?<pem>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)/.source,
     `(?:${NAME.source})(?!${HARMLESS.source})(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}`,
   ].join('|'),
@@ -58,8 +59,8 @@ const endOf = (sticky, text, at) => (matchAt(sticky, text, at) ? sticky.lastInde
 /** @param {string} text @param {RegExpExecArray} clue @returns {Range | undefined} */
 function secretAt(text, clue) {
   const end = clue.index + clue[0].length;
-  const {url, oracle, password = oracle, pem} = clue.groups ?? {};
-  if (url || oracle) return password ? [end - password.length - 1, end - 1] : undefined;
+  const {url, oracle, dsn, password = oracle ?? dsn, pem} = clue.groups ?? {};
+  if (url || password) return password ? [end - password.length - 1, end - 1] : undefined;
   if (pem) return [end, matchAt(/-----END|$/g, text, end)?.index ?? end];
   const before = text.slice(Math.max(0, clue.index - KEY_CHARS_MAX), clue.index);
   const line = before.slice(Math.max(before.lastIndexOf('\n'), before.lastIndexOf('\r')) + 1);

@@ -27,6 +27,7 @@ public final class Secrets {
                     "|",
                     "(?<url>://[^\\s:/@]{0,200})(?::(?<password>[^\\s/]{1,200})@|(?=[:/]))",
                     "jdbc:oracle:\\w{1,8}:[^\\s/@]{1,200}/(?<oracle>\"[^\"\\r\\n]{1,200}\"|[^\\s@]{1,200})@",
+                    ":(?<dsn>[^\\s\"']{1,200})@(?=(?:tcp|unix)\\()",
                     "(?<pem>-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----)",
                     NAME.pattern() + "(?:[\\w.-]|\\[\\w{0,40}\\]){0,80}+"),
             Pattern.CASE_INSENSITIVE);
@@ -128,8 +129,8 @@ public final class Secrets {
 
     private @Nullable Range secretAt(Matcher clue) {
         int end = clue.end();
-        if (clue.group("url") != null || clue.group("oracle") != null) {
-            int start = Math.max(clue.start("password"), clue.start("oracle"));
+        if (clue.group("url") != null || clue.group("oracle") != null || clue.group("dsn") != null) {
+            int start = Math.max(clue.start("password"), Math.max(clue.start("oracle"), clue.start("dsn")));
             return start < 0 ? null : new Range(start, end - 1);
         }
         if (clue.group("pem") != null) {
