@@ -136,7 +136,8 @@ public final class DiskCache {
         List<WireService> services = new ArrayList<>();
         Instant oldest = Instant.MAX;
         // Newest first, in case two files describe the same service.
-        List<Map.Entry<Path, FileTime>> newestFirst = finished(directory).entrySet().stream()
+        List<Map.Entry<Path, FileTime>> newestFirst = files(directory).entrySet().stream()
+                .filter(each -> !each.getKey().toString().endsWith(UNFINISHED))
                 .sorted(Map.Entry.<Path, FileTime>comparingByValue().reversed())
                 .toList();
         for (Map.Entry<Path, FileTime> each : newestFirst) {
@@ -152,12 +153,6 @@ public final class DiskCache {
             log.info("read from the cache: directory={} services={} oldest={}", directory, services.size(), oldest);
         }
         return services;
-    }
-
-    private Map<Path, FileTime> finished(Path of) {
-        Map<Path, FileTime> found = files(of);
-        found.keySet().removeIf(file -> file.toString().endsWith(UNFINISHED));
-        return found;
     }
 
     /** Deletes expired files, including those of other registries. */

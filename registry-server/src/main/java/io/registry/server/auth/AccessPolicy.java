@@ -316,7 +316,7 @@ public final class AccessPolicy {
     }
 
     public boolean isAdministrator(Principal principal) {
-        return principal.kind() == Principal.Kind.USER && rights(principal).administrator();
+        return principal.isKnown() && rights(principal).administrator();
     }
 
     /**

@@ -7,27 +7,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity behind an action, on the member that receives the call and on those that execute it.
+ * The identity behind an action.
  *
  * @param name the user name; empty if anonymous
  * @param token the API token that the user acts through, if any
  * @param proof for the login or JWT of an external user; otherwise null
  */
 public record Principal(
-        Kind kind,
-        String name,
-        @Nullable Token token,
-        @Nullable Proof proof) {
+        String name, @Nullable Token token, @Nullable Proof proof) {
 
     public static final long NO_END = Long.MAX_VALUE;
 
-    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", null, null);
-
-    public enum Kind {
-        ANONYMOUS,
-        /** An authenticated user. */
-        USER
-    }
+    public static final Principal ANONYMOUS = new Principal("", null, null);
 
     public record Token(String id, String name, boolean readOnly) {}
 
@@ -49,15 +40,15 @@ public record Principal(
     }
 
     public static Principal of(ApiToken token) {
-        return new Principal(Kind.USER, token.user(), new Token(token.id(), token.name(), token.readOnly()), null);
+        return new Principal(token.user(), new Token(token.id(), token.name(), token.readOnly()), null);
     }
 
     public static Principal user(String name) {
-        return new Principal(Kind.USER, name, null, null);
+        return new Principal(name, null, null);
     }
 
     public static Principal proven(String name, Proof proof) {
-        return new Principal(Kind.USER, name, null, proof);
+        return new Principal(name, null, proof);
     }
 
     /** Returns the roles of a JWT, which needs no stored account; null for other callers. */
@@ -80,6 +71,6 @@ public record Principal(
 
     /** Returns whether the caller is authenticated. */
     public boolean isKnown() {
-        return kind != Kind.ANONYMOUS;
+        return !equals(ANONYMOUS);
     }
 }
