@@ -15,6 +15,7 @@ import io.registry.server.testkit.Await;
 import io.registry.server.testkit.ConfigClient;
 import io.registry.server.testkit.Http;
 import io.registry.server.testkit.MockReceiver;
+import io.registry.server.testkit.SdkConnection;
 import io.registry.server.testkit.TestServer;
 import io.registry.server.testkit.Unique;
 import java.io.ByteArrayOutputStream;
@@ -437,6 +438,26 @@ class ChangeOutcomesTest {
             }
         }
         assertThat(placeholders).doesNotHaveDuplicates();
+    }
+
+    /** Such a client skips a text while its listener is busy with the one before, and calls it again after 5 s. */
+    @Test
+    @Tag("long")
+    void theFirstWriteOutlastsTheConfirmationOfAClientBefore23() throws Exception {
+        put("size: 1", "").is(0);
+        put("size: ten", "").is(0);
+        SdkConnection connection = SdkConnection.open(SERVER.port());
+        connection.setup(SdkConnection.SETUP.replace("v2.5.1", "v2.2.0").replace("\"naming\"", "\"config\""));
+        connection.awaitPush("SetupAckRequest");
+        try (ConfigClient listener = new ConfigClient(connection, group, "")) {
+            listener.listen(ConfigOperator.md5("size: ten"), "pool.yaml");
+            long startNanos = System.nanoTime();
+            Future<Shell.Ended> back = shell.begin(new ByteArrayOutputStream(), "config rollback", entry);
+            take(listener, "pool.yaml");
+
+            assertThat(back.get().is(0).err()).contains("two writes").doesNotContain("not all listeners");
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(10));
+        }
     }
 
     @Test

@@ -222,7 +222,7 @@ class BadChangesIT {
         String said = shell.run("config apply -g DEFAULT_GROUP", folder).is(0).err();
         Await.until("failing calls", SOON, () -> applications.stream().noneMatch(each -> answers(each, "partner 100")));
 
-        shell.ok(said.substring(said.indexOf("config undo")).strip());
+        shell.ok(said.substring(said.indexOf("config undo")).strip() + " --wait");
 
         awaitHealed();
     }

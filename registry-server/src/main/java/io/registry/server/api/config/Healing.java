@@ -170,9 +170,11 @@ final class Healing {
             return way.response(new Writes(1, warning(warnings, audience)));
         }
         Wait wait = new Wait(written, addresses, audience);
-        // Before 2.3, nacos-client confirms while Spring has yet to read the entry again, and an absent one replaces
-        // nothing.
-        return call.respondLater(wait.start(twice.stream().anyMatch(Step::deletes))
+        // Before 2.3, nacos-client confirms a text that its busy listener has skipped, or that Spring has yet to read.
+        boolean whole = twice.stream()
+                .anyMatch(step ->
+                        step.deletes() || audience.affected(step).stream().anyMatch(Listener::confirmsEarly));
+        return call.respondLater(wait.start(whole)
                 .thenComposeAsync(any -> way.second(written), timer)
                 .whenComplete((done, failure) -> waiting.release())
                 .thenApply(done -> way.response(new Writes(2, wait.warning(warnings))))

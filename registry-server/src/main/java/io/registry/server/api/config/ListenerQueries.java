@@ -60,7 +60,8 @@ final class ListenerQueries {
             String address,
             String md5,
             boolean current,
-            @Nullable Refresh refresh) {}
+            @Nullable Refresh refresh,
+            boolean confirmsEarly) {}
 
     record Found(List<Listener> listeners) {}
 
@@ -291,7 +292,8 @@ final class ListenerQueries {
                                 each.getKey(),
                                 each.getValue().claims(),
                                 each.getValue().md5()),
-                        each.getValue().refresh()))
+                        each.getValue().refresh(),
+                        each.getValue().confirmsEarly()))
                 .toList();
         if (listeners.size() > LISTENERS_MAX) {
             throw new RegistryException(
