@@ -26,7 +26,7 @@ class HistoryMergeTest {
     @ParameterizedTest
     @ValueSource(strings = {"forgotten", "omitted", "silence"})
     void aRemovalHasTheCauseThatAMemberKnowsAlthoughItExpiredSoonerOnAnother(String expiry) {
-        Part missed = new Part(List.of(removal(10_000, expiry)), 0, 0, null);
+        Part missed = new Part(List.of(removal(10_000, expiry)), 0, 0, List.of());
 
         assertThat(new HistoryMerge(Map.of("a", missed, "b", removals(10_020))).take(10))
                 .singleElement()
@@ -50,7 +50,7 @@ class HistoryMergeTest {
                         .toList(),
                 0,
                 0,
-                null);
+                List.of());
     }
 
     private static Event removal(long atMillis, String cause) {
