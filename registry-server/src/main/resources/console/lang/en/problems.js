@@ -229,6 +229,18 @@ export default {
   'advice.grpc-buffers': 'Look for clients that begin calls and do not finish them.',
   'text.check-resolver': '{member} checks health late, because DNS takes more than a second. Cases so far: {count}.',
   'advice.check-resolver': 'Look at the name server, or register these instances by IP address.',
+  'text.caller-scans':
+    '{member} holds back {subject}, which has too many searches, exports and large lists in progress. In 10 s, that concerned {count} calls, and {refused} were refused.',
+  'advice.caller-scans': 'Make it ask less often, for less, or one call after another.',
+  'text.caller-http':
+    '{member} holds back {subject}, which has too many HTTP requests in progress. In 10 s, that concerned {count} calls, and {refused} were refused.',
+  'advice.caller-http': 'Make it send fewer at a time. If it is a proxy, list it in registry.access.trusted-proxies.',
+  'text.caller-grpc':
+    '{member} holds back {subject}, which has too many large gRPC requests in progress. In 10 s, that concerned {count} calls, and {refused} were refused.',
+  'advice.caller-grpc': 'Look for a loop in that application, such as one that repeats a batch or a listen request.',
+  'text.caller-changes':
+    '{member} holds back {subject}, which has too many large changes in progress. In 10 s, that concerned {count} calls, and {refused} were refused.',
+  'advice.caller-changes': 'Make it publish less often, smaller texts, or one after another.',
   'text.loss-held':
     '{count} of {total} instances of {service} were lost at once. Consumers are still shown them, for {seconds} s at most.',
   'advice.loss-held':

@@ -261,6 +261,18 @@ export default {
   'advice.grpc-buffers': '请排查发起调用后不传完的客户端。',
   'text.check-resolver': '{member} 因 DNS 解析超过 1 秒而延迟了健康检查，累计 {count} 次。',
   'advice.check-resolver': '请检查域名服务器，或改用 IP 地址注册这些实例。',
+  'text.caller-scans':
+    '{subject} 同时进行的搜索、导出和大列表请求过多，{member} 正在对其限流。10 秒内涉及 {count} 次调用，其中 {refused} 次被拒绝。',
+  'advice.caller-scans': '请让它降低请求频率、缩小查询范围，或逐个发送请求。',
+  'text.caller-http':
+    '{subject} 同时进行的 HTTP 请求过多，{member} 正在对其限流。10 秒内涉及 {count} 次调用，其中 {refused} 次被拒绝。',
+  'advice.caller-http': '请让它减少并发请求。如果它是代理，请将其加入 registry.access.trusted-proxies。',
+  'text.caller-grpc':
+    '{subject} 同时进行的大型 gRPC 请求过多，{member} 正在对其限流。10 秒内涉及 {count} 次调用，其中 {refused} 次被拒绝。',
+  'advice.caller-grpc': '请检查该应用是否陷入循环，例如反复发送批量注册或监听请求。',
+  'text.caller-changes':
+    '{subject} 同时进行的大型变更过多，{member} 正在对其限流。10 秒内涉及 {count} 次调用，其中 {refused} 次被拒绝。',
+  'advice.caller-changes': '请让它降低发布频率、缩小内容，或逐个发布。',
   'text.notifications-fail': '通知无法送达目标 {subject}：{cause}。',
   'advice.notifications-fail': '请检查接收方，以及该目标的 URL、格式和密钥。在此期间，变更会保留在历史版本中等待发送。',
   'text.pattern-fits-name': '目标 {target} 的一条匹配规则不起作用：{pattern} 匹配的是命名空间的名称，而不是其 ID。',

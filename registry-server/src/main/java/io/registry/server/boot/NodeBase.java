@@ -2,6 +2,7 @@ package io.registry.server.boot;
 
 import io.registry.server.api.admin.NodeInfo;
 import io.registry.server.cli.AboutCommand;
+import io.registry.server.diagnostics.HeldBack;
 import io.registry.server.diagnostics.ProblemWatch;
 import io.registry.server.metrics.Meters;
 import io.registry.server.settings.RegistryProperties;
@@ -16,7 +17,8 @@ record NodeBase(
         SystemClock clock,
         NodeThreads threads,
         TlsCertificates tls,
-        Meters meters) {
+        Meters meters,
+        HeldBack heldBack) {
 
     /** Reads the certificates; starts no thread. */
     static NodeBase create(RegistryProperties properties, NodeIdentity identity, Meters meters) throws IOException {
@@ -31,10 +33,12 @@ record NodeBase(
                 () -> 1,
                 "version",
                 AboutCommand.version());
-        return new NodeBase(properties, identity, info, clock, new NodeThreads(), tls, meters);
+        return new NodeBase(
+                properties, identity, info, clock, new NodeThreads(), tls, meters, new HeldBack(info.address(), clock));
     }
 
     void addProblems(ProblemWatch problems) {
         problems.add(found -> tls.problems(info.address(), found));
+        problems.add(heldBack);
     }
 }

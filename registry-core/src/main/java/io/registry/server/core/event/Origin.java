@@ -5,6 +5,7 @@ import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.net.ip.CallerAddress;
+import io.registry.server.net.ip.CallerId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,11 @@ public record Origin(
     /** Returns an anonymous caller of this member, which may be behind a proxy. */
     public static Origin of(Protocol protocol, CallerAddress address) {
         return new Origin(protocol, address.proven(), null, null, address.apparent(), null);
+    }
+
+    /** Returns whose work in progress the request counts for. */
+    public CallerId callerId() {
+        return new CallerId(address, user == null ? "" : user);
     }
 
     /** Returns a copy without what the caller has declared. */

@@ -315,6 +315,26 @@ public enum Reason {
             Kind.AT_LIMIT,
             "{member} checks health late, because DNS takes more than a second. Cases so far: {count}.",
             "Look at the name server, or register these instances by IP address."),
+    CALLER_SCANS(
+            Kind.AT_LIMIT,
+            "{member} holds back {subject}, which has too many searches, exports and large lists in progress."
+                    + " In 10 s, that concerned {count} calls, and {refused} were refused.",
+            "Make it ask less often, for less, or one call after another."),
+    CALLER_HTTP(
+            Kind.AT_LIMIT,
+            "{member} holds back {subject}, which has too many HTTP requests in progress."
+                    + " In 10 s, that concerned {count} calls, and {refused} were refused.",
+            "Make it send fewer at a time. If it is a proxy, list it in registry.access.trusted-proxies."),
+    CALLER_GRPC(
+            Kind.AT_LIMIT,
+            "{member} holds back {subject}, which has too many large gRPC requests in progress."
+                    + " In 10 s, that concerned {count} calls, and {refused} were refused.",
+            "Look for a loop in that application, such as one that repeats a batch or a listen request."),
+    CALLER_CHANGES(
+            Kind.AT_LIMIT,
+            "{member} holds back {subject}, which has too many large changes in progress."
+                    + " In 10 s, that concerned {count} calls, and {refused} were refused.",
+            "Make it publish less often, smaller texts, or one after another."),
     LOSS_HELD(
             Kind.LOSS_HELD,
             "{count} of {total} instances of {service} were lost at once[, from {hosts} addresses]. Consumers are"
