@@ -3,11 +3,11 @@
 import {lacksLogin, send} from './api.js';
 import {html, nothing, render, repeat} from './lit.js';
 import {refresh} from './live.js';
-import {announce} from './outcome.js';
+import {announce, said} from './outcome.js';
 import {redraw} from './route.js';
 import {session} from './session.js';
 import {t} from './text.js';
-import {button, command, failed} from './ui.js';
+import {button, command, failed, notice} from './ui.js';
 
 /**
  * @typedef {Record<string, string | undefined>} Values
@@ -28,20 +28,37 @@ import {button, command, failed} from './ui.js';
  * @property {(values: Values) => boolean} [when] Otherwise the field is hidden, and has no value.
  *
  * @typedef {object} Action
- * @property {string} title Also the label of the confirming button.
- * @property {string} [subject]
+ * @property {string | (() => string)} title Also the label of the confirming button.
+ * @property {string | ((values: Values) => string | undefined)} [subject] The name of the thing.
  * @property {string} need The permission, in words.
  * @property {Field[]} [fields]
  * @property {(values: Values) => unknown} effect
  * @property {(values: Values, files: Files) => Call | Call[]} calls
- * @property {(values: Values) => Call | Call[] | Promise<Call>} [undo]
- * @property {{seen: unknown, read: () => Promise<Result<unknown>>}} [guard] The state that the change replaces. Neither
- *   it nor its undo is sent if that has changed. The check is a call of its own, so it misses simultaneous changes.
+ * @property {(values: Values, result: Result<any>, results: Result<any>[]) => Call | Call[] | Promise<Call | Call[]>} [undo]
+ * @property {(result: Result<any>, values: Values) => boolean} [undoable]
+ * @property {Guard} [guard]
  * @property {(values: Values) => boolean} [ready] While false, the action cannot be confirmed.
- * @property {(result: Result<any>, values: Values, results: Result<any>[]) => unknown} [done] Runs after success, with
- *   the last call's result and those of all calls.
- * @property {(result: Result<any>, values: Values, results: Result<any>[]) => unknown} [report] Replaces "Done".
+ * @property {(values: Values) => boolean} [allowed] The same, and the dialog names the permission.
+ * @property {Afterwards<unknown>} [done] Runs after success.
+ * @property {Afterwards<string | undefined>} [next] The link to follow then, unless the user has gone elsewhere.
+ * @property {Afterwards<unknown>} [report] Replaces "Done".
+ * @property {Afterwards<unknown>} [warning] Replaces both, if the result is not the one that was wanted.
  * @property {boolean} [dangerous]
+ *
+ * @typedef {object} Guard The state that the change replaces. Neither it nor its undo is sent if that has changed. The
+ *   check is a call of its own, so it misses simultaneous changes.
+ * @property {unknown} seen
+ * @property {() => Promise<Result<unknown>>} read
+ * @property {(data: any, values: Values) => boolean} [written] Recognizes the change, if its response got lost.
+ *
+ * @typedef {{done: number, total: number}} Steps
+ * @typedef {{result: Result<any>, results: Result<any>[], steps: Steps}} Sent
+ */
+
+/**
+ * @template T
+ * @typedef {(result: Result<any>, values: Values, results: Result<any>[]) => T} Afterwards Gets the last call's result,
+ *   and those of all calls.
  */
 
 /** Reopens the dialog that had to wait for a login. @type {(() => void) | undefined} */
@@ -94,53 +111,81 @@ export function expiryField(value = '') {
 
 /** @param {Action} action */
 export function propose(action) {
-  const {title, subject, fields = [], need} = action;
+  // A double click may get here twice, if the action first reads something.
+  if (document.querySelector('dialog[open]')) return;
+  const {fields = [], need} = action;
+  const title = said(action.title);
   const dialog = openDialog(title, dismiss);
+  let left = false;
   /** @type {Values} */
   const entered = Object.fromEntries(fields.map(field => [field.name, initialValue(field)]));
   /** @type {Files} */
   const files = {};
-  /** @type {Failure | undefined} */
-  let failure;
-  let busy = false;
+  /** @type {Sent | undefined} */
+  let refused;
+  /** Whether an attempt has ended without telling if it was carried out. */
+  let uncertain = false;
   let discarding = false;
-  /** How far an action of several calls is. @type {{done: number, total: number} | undefined} */
+  /** Present from the confirmation to the result. @type {Steps | undefined} */
   let steps;
 
   const shown = () => fields.filter(field => field.when?.(entered) ?? true);
   const values = () => Object.fromEntries(shown().map(({name}) => [name, entered[name]]));
+  const allowed = () => action.allowed?.(values()) ?? true;
+  const ready = () => allowed() && action.ready?.(values()) !== false;
 
   /** @param {Event} event */
   async function submit(event) {
     event.preventDefault();
-    if (busy || action.ready?.(values()) === false) return;
-    busy = true;
-    draw();
-    resume = undefined;
+    if (steps || !ready()) return;
+    resume = refused = undefined;
     announce(undefined);
-    const sent = values();
-    const {result, results} = await sendAll(action, action.guard?.seen, action.calls(sent, files), (done, total) => {
-      steps = total > 1 ? {done, total} : undefined;
-      draw();
-    });
-    failure = result.failure;
-    busy = false;
+    const given = values();
+    const sent = await sendAll(action, action.guard?.seen, action.calls(given, files), progressed, data =>
+      Boolean(uncertain && action.guard?.written?.(data, given)),
+    );
+    const {result, results} = sent;
+    const {failure} = result;
+    const after = failure || !action.undo ? undefined : await action.guard?.read();
     steps = undefined;
     refresh();
-    if (failure && lacksLogin(failure)) {
+    if (!failure) {
+      dialog.close();
+      announceDone(action, given, sent, after);
+      action.done?.(result, given, results);
+      const target = !left && action.next?.(result, given, results);
+      return target && location.assign(target);
+    }
+    refused = sent;
+    uncertain ||= isUncertain(failure);
+    if (lacksLogin(failure)) {
       resume = () => {
-        failure = undefined;
+        refused = undefined;
         draw();
         if (!dialog.open) document.body.appendChild(dialog).showModal();
       };
     }
-    if (failure) return dialog.open ? draw() : announce(failed(failure, need));
+    if (dialog.open) draw();
+    else announce(() => html`<span>${words(action, given).join(' ')}</span>${refusal(sent, need, uncertain)}`);
+  }
+
+  /** @param {Steps} now */
+  function progressed(now) {
+    steps = now;
+    if (dialog.open) draw();
+    else announce(() => html`<span>${words(action, values()).join(' ')}</span>${progress(now)}`);
+  }
+
+  /** The user has gone to another screen. A write that was sent goes on, in the message. */
+  function leave() {
+    if (!steps) return;
+    left = true;
     dialog.close();
-    await announceDone(action, sent, result, action.report?.(result, sent, results));
-    action.done?.(result, sent, results);
+    progressed(steps);
   }
 
   function dismiss() {
+    if (steps) return;
     const typed = shown().some(field => isTyped(field) && entered[field.name] !== initialValue(field));
     if (typed && !resume) ask(!discarding);
     else dialog.close();
@@ -177,31 +222,33 @@ export function propose(action) {
   }
 
   function draw() {
+    dialog.setAttribute('closedby', steps ? 'none' : 'closerequest');
     const choices = discarding
       ? html`<strong role="alert">${t('discardTyped')}</strong>
           ${button(t('keepTyping'), () => ask(false))}${button(t('discard'), () => dialog.close(), 'danger')}`
-      : html`${button(t('cancel'), cancel)}
+      : html`${steps ? progress(steps) : button(t('cancel'), cancel)}
           <button
             class=${action.dangerous ? 'danger' : 'primary'}
-            aria-disabled=${busy}
-            ?disabled=${action.ready?.(values()) === false}
+            aria-disabled=${Boolean(steps)}
+            ?disabled=${!steps && !ready()}
+            @click=${ignoreSecondClick}
           >
             ${title}
           </button>`;
     render(
       html`<form @submit=${submit}>
-        <h2>${title} <span>${subject}</span></h2>
+        <h2>${title} <span>${said(action.subject, values())}</span></h2>
         <div class="fields">${repeat(shown(), field => field.name, edit)}</div>
         <div class="effect">${action.effect(values())}</div>
-        ${command(action.calls(values(), files))} ${failure ? failed(failure, need) : nothing}
-        <div class="tools">
-          ${steps && html`<label class="progress"><progress max=${steps.total} value=${steps.done}></progress>${t('stepOf', steps.done + 1, steps.total)}</label>`}${choices}
-        </div>
+        ${command(action.calls(values(), files))} ${refused && refusal(refused, need, uncertain)}
+        ${allowed() ? nothing : notice('warn', t('lacks', session.user?.username ?? '', need))}
+        <div class="tools">${choices}</div>
       </form>`,
       dialog,
     );
   }
   dialog.addEventListener('draw', draw);
+  dialog.addEventListener('dismiss', leave);
   draw();
   redraw();
 }
@@ -213,53 +260,106 @@ const initialValue = ({value, type, options}) =>
 /** @param {Field} field */
 const isTyped = ({type, options}) => !options && type !== 'checkbox' && type !== 'file';
 
+/** That of the double click which has opened the dialog must not confirm it. @param {MouseEvent} event */
+function ignoreSecondClick(event) {
+  if (event.detail > 1) event.preventDefault();
+}
+
+/** @param {Action} action @param {Values} values @returns {[string, string]} */
+const words = ({title, subject}, values) => [said(title), said(subject, values) ?? ''];
+
+/** @param {Steps} steps */
+const progress = ({done, total}) =>
+  total > 1
+    ? html`<label class="progress"
+        ><progress max=${total} value=${done}></progress>${t('stepOf', done + 1, total)}</label
+      >`
+    : html`<label class="progress"><progress></progress>${t('waitingForServer')}</label>`;
+
+/** @param {Failure} failure */
+const isUncertain = ({status}) => status === 0 || status >= 500;
+
+/** Adds to a failure what may have changed nevertheless. @param {Sent} sent @param {string} need @param {boolean} uncertain */
+function refusal({result: {failure}, steps: {done, total}}, need, uncertain) {
+  if (!failure) return nothing;
+  // The change that is in the way may be the user's own.
+  if (uncertain && failure.status === 409) return failed({status: 409, message: t('changedSinceAttempt')}, need);
+  return [
+    failed(failure, need),
+    done ? notice('warn', t('partlyDone', done, total)) : nothing,
+    uncertain ? notice('warn', t('perhapsDone')) : nothing,
+  ];
+}
+
 /**
  * Stops at the first failure.
  * @param {Action} action @param {unknown} expected @param {Call | Call[]} calls
- * @param {(done: number, total: number) => void} [progressed]
+ * @param {(steps: Steps) => void} progressed @param {(data: unknown) => boolean} [written]
+ * @returns {Promise<Sent>}
  */
-async function sendAll({guard}, expected, calls, progressed) {
-  let result = (await guard?.read()) ?? {};
-  if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected))
-    result = {failure: {status: 409, message: t('conflict')}};
-  const results = [];
+async function sendAll({guard}, expected, calls, progressed, written) {
   const all = [calls].flat();
+  /** @type {Result<any>[]} */
+  const results = [];
+  const steps = () => ({done: results.length, total: all.length});
+  progressed(steps());
+  let result = (await guard?.read()) ?? {};
+  if (!result.failure && JSON.stringify(result.data) !== JSON.stringify(expected)) {
+    if (written?.(result.data)) return {result: {}, results, steps: steps()};
+    result = {failure: {status: 409, message: t('conflict')}};
+  }
   for (const call of all) {
     if (result.failure) break;
-    progressed?.(results.length, all.length);
+    progressed(steps());
     result = await send(call);
-    results.push(result);
+    if (!result.failure) results.push(result);
   }
-  return {result, results};
+  return {result, results, steps: steps()};
 }
 
-/** @param {Action} action @param {Values} values @param {Result<unknown>} result @param {unknown} report */
-async function announceDone(action, values, {data, unreachable}, report) {
-  const {title, subject = '', undo, need} = action;
-  const after = await action.guard?.read();
-  /** @type {unknown} */
-  const revert =
-    undo &&
-    button(t('undo'), async () => {
-      announce(undefined);
-      const {data: undone, failure} = (await sendAll(action, after?.data, await undo(values))).result;
-      announce(
-        failure ? [failed(failure, need), revert] : (unhealed(undone) ?? t('undone')),
-        !failure && !unhealed(undone),
-      );
-      refresh();
-    });
+/** @param {Action} action @param {Values} values @param {Sent} sent @param {Result<unknown>} [after] The guarded state. */
+function announceDone(action, values, {result, results}, after) {
+  const {undo, need} = action;
+  const undoable = undo && !after?.failure && action.undoable?.(result, values) !== false;
+  const offer = () => (undoable ? button(t('undo'), revert) : nothing);
+  let uncertain = false;
+
+  async function revert() {
+    if (!undo) return;
+    const label = () => html`<span>${t('undoing', ...words(action, values))}</span>`;
+    /** @param {Steps} steps */
+    const progressed = steps => announce(() => [label(), progress(steps)]);
+    progressed({done: 0, total: 1});
+    const sent = await sendAll(action, after?.data, await undo(values, result, results), progressed);
+    const {failure} = sent.result;
+    uncertain ||= Boolean(failure && isUncertain(failure));
+    if (failure) announce(() => [label(), refusal(sent, need, uncertain), offer()]);
+    else announceResult(() => t('undone', ...words(action, values)), sent.results);
+    refresh();
+  }
+
+  const warning = () => action.warning?.(result, values, results);
+  const text = () => warning() ?? action.report?.(result, values, results) ?? t('done', ...words(action, values));
+  announceResult(text, results, offer, Boolean(warning()));
+}
+
+/** @param {() => unknown} text @param {Result<any>[]} results @param {() => unknown} [tools] */
+function announceResult(text, results, tools, stays = false) {
   announce(
-    html`<span
-        >${unhealed(data) ?? report ?? t('done', title, subject)}
-        ${unreachable && t('unreachable', unreachable.join(', '))}</span
-      >${revert}`,
-    !unreachable && !unhealed(data),
+    () => html`<span>${text()}${remarks(results).map(each => html`<strong> ${each}</strong>`)}</span>${tools?.()}`,
+    !stays && !remarks(results).length,
   );
 }
 
-/** A way back says if it may not have reached an application. @param {any} data */
-const unhealed = data => (data?.warning ? t('perhapsNotHealed', data.warning) : undefined);
+/** What the server has said besides its success. @param {Result<any>[]} results */
+function remarks(results) {
+  const all = results.flatMap(({data, unreachable, remaining = []}) => [
+    data?.warning && t('perhapsNotHealed', data.warning),
+    unreachable && t('unreachable', unreachable.join(', ')),
+    ...remaining,
+  ]);
+  return [...new Set(all.filter(Boolean))];
+}
 
 /** @param {Field} field @param {string} value @param {(event: Event) => void} changed */
 function input(field, value, changed) {

@@ -2,6 +2,7 @@
 // Where a proxy holds the stream back, plain calls take over.
 /** @import {Params, Responses, Result} from './types.js' */
 import {get, isFromProxy, read, requestOptions, send, unwrap} from './api.js';
+import {serverNow} from './clock.js';
 import {query, redraw} from './route.js';
 
 /** The server ends the stream after this time, which drops a browser that sleeps. */
@@ -12,10 +13,12 @@ const RETRY_MILLIS = 1_000;
 const POLL_MILLIS = 3_000;
 /** After so many rounds of plain calls, the stream gets another try. */
 const POLLS_MAX = 20;
+const REPEAT_MILLIS = 5_000;
 
 /**
- * @typedef {{call: string, path: string, params: Params, live: boolean, used: boolean, result: Result<any>,
- *   request?: Promise<unknown>}} Slot
+ * @typedef {'watch' | 'once' | 'polled' | 'snapshot'} Kind
+ * @typedef {{call: string, path: string, params: Params, kind: Kind, used: boolean, result: Result<any>,
+ *   request?: Promise<unknown>, sentMillis?: number, readMillis?: number, outdated?: boolean}} Slot
  */
 
 /** @type {Map<string, Slot>} */
@@ -34,32 +37,73 @@ export const connection = {lost: false, paused: false};
  * @returns {Result<Responses[P]>}
  */
 export function watch(path, params = {}, view = {}) {
-  return use(path, params, view, true).result;
+  return use(path, params, view, 'watch').result;
 }
 
-/** Like `watch`, but calls only once. @type {typeof watch} */
-export const once = (path, params = {}, view = {}) => {
-  const slot = use(path, params, view, false);
-  if (!slot.request) {
-    /** @type {Promise<void>} */
-    const request = get(path, slot.params).then(result => {
-      if (slot.request === request) slot.result = result;
-      const status = result.failure?.status ?? 200;
-      if (status === 0 || status === 429 || status >= 500) setTimeout(() => retry(slot, request), 3 * RETRY_MILLIS);
-      redraw();
-    });
-    slot.request = request;
-  }
-  return slot.result;
-};
+/** @param {Kind} kind @returns {typeof watch} */
+const plain =
+  kind =>
+  (path, params = {}, view = {}) => {
+    const slot = use(path, params, view, kind);
+    if (!slot.request) {
+      /** @type {Promise<void>} */
+      const request = get(path, slot.params).then(result => {
+        if (slot.request !== request) return;
+        const status = result.failure?.status ?? 200;
+        const passing = status === 0 || status === 429 || status >= 500;
+        slot.outdated = passing && slot.kind === 'polled' && slot.result.data !== undefined;
+        if (!slot.outdated) slot.result = result;
+        slot.readMillis = serverNow();
+        if (passing) setTimeout(() => retry(slot, request), 3 * RETRY_MILLIS);
+        redraw();
+      });
+      Object.assign(slot, {request, sentMillis: performance.now(), readMillis: undefined});
+    }
+    return slot.result;
+  };
 
-/** @param {string} path @param {Params} params @param {Params} view @param {boolean} live */
-function use(path, params, view, live) {
+/** Like `watch`, but calls only once. For what cannot change, or has its version in the view. */
+export const once = plain('once');
+
+/** Like `watch`, for calls that no stream follows. */
+export const polled = plain('polled');
+
+/** Like `once`, for what changes but is too costly to follow. The screen then does not claim to be live. */
+export const snapshot = plain('snapshot');
+
+/** When the screen's snapshots were read, if it has any. Call while rendering, after the screen. */
+export function snapshotMillis() {
+  const times = [...slots.values()].filter(slot => slot.used && slot.kind === 'snapshot').map(slot => slot.readMillis);
+  return times.length ? Math.min(...times.map(millis => millis ?? serverNow())) : undefined;
+}
+
+/** Whether the screen may be out of date, because the server does not answer. */
+export const isLost = () => connection.lost || [...slots.values()].some(slot => slot.outdated);
+
+/** @param {Slot} slot */
+const isShown = slot => [...slots.values()].includes(slot);
+
+/** Its redraw also keeps times like "5 minutes ago" true. */
+function repeatPolled() {
+  for (const slot of document.hidden || connection.paused ? [] : slots.values()) {
+    // Each retry of a denied call would be audited.
+    if (slot.kind !== 'polled' || slot.result.failure?.status === 403) continue;
+    // A slow response is awaited, but not passed off as live.
+    if (slot.readMillis) slot.request = undefined;
+    else slot.outdated ||= performance.now() - (slot.sentMillis ?? 0) > SILENCE_MILLIS;
+  }
+  redraw();
+}
+
+/** @param {string} path @param {Params} params @param {Params} view @param {Kind} kind */
+function use(path, params, view, kind) {
   const key = `${path}?${query(params)}`;
   const all = {...params, ...view};
   const call = `/v3/${path}?${query(all)}`;
-  const slot = slots.get(key) ?? {call, path, params: all, live, used: true, result: {}};
+  const slot = slots.get(key) ?? {call, path, params: all, kind, used: true, result: {}};
   if (slot.call !== call) slot.request = undefined;
+  // The frame and a screen may ask for the same.
+  if (slot.kind === 'once') slot.kind = kind;
   if (slot.call !== call || !slots.has(key)) connection.paused = false;
   slots.set(key, Object.assign(slot, {call, params: all, used: true}));
   return slot;
@@ -94,13 +138,14 @@ export function followRendered() {
     slot.used = false;
   }
   // Hidden tabs must not use up the browser's six connections per server.
-  const wanted = document.hidden || connection.paused ? [] : [...slots.values()].filter(slot => slot.live);
+  const wanted = document.hidden || connection.paused ? [] : [...slots.values()].filter(slot => slot.kind === 'watch');
   const calls = new URLSearchParams(wanted.map(slot => ['call', slot.call])).toString();
   if (calls === followed) return;
   followed = calls;
   stream.abort();
   stream = new AbortController();
   if (calls) void follow(calls, wanted, stream.signal);
+  else if (connection.lost) setLost(false);
 }
 
 /** @param {string} calls @param {Slot[]} targets @param {AbortSignal} signal */
@@ -183,6 +228,8 @@ async function receive(calls, targets, signal, silence) {
     for (const line of lines.filter(Boolean)) {
       const {call, status, body} = JSON.parse(line);
       const slot = targets[call];
+      // A permission may be back before the frame has seen it go, and a denial is the last line of its call.
+      if (status === 403 && slot?.result.data) setTimeout(() => isShown(slot) && refresh(), 2 * REPEAT_MILLIS);
       if (slot) slot.result = unwrap(status, body);
       redraw();
     }
@@ -193,4 +240,5 @@ addEventListener('session', () => {
   slots.clear();
   refresh();
 });
-document.addEventListener('visibilitychange', redraw);
+document.addEventListener('visibilitychange', repeatPolled);
+setInterval(repeatPolled, REPEAT_MILLIS);

@@ -1,14 +1,15 @@
 // The frame around the screens. Each screen is a module that loads on first use and exports `view`.
+import {setClock} from './clock.js';
 import {icon} from './icons.js';
 import {html, keyed, nothing, render} from './lit.js';
-import {connection, followRendered, once, repeatCalls} from './live.js';
+import {connection, followRendered, isLost, polled, refresh, repeatCalls, snapshotMillis} from './live.js';
 import {entrance, home, menuItems, SCREENS, selector} from './menu.js';
 import {NAMESPACES} from './namespaces.js';
 import {outcome} from './outcome.js';
-import {grants, mayOpen} from './rights.js';
+import {administers, grants, mayOpen} from './rights.js';
 import {here, link, redraw, route} from './route.js';
 import {endSession, session} from './session.js';
-import {language, switchLanguage, t} from './text.js';
+import {language, switchLanguage, t, time} from './text.js';
 import {badge, button, heading, linkButton, loaded, notice} from './ui.js';
 
 const THEME = 'registry.theme';
@@ -19,6 +20,7 @@ const views = new Map();
 let scheduled = false;
 let focused = '';
 let menuOpen = false;
+let knownRights = '';
 
 const broken = () =>
   heading(
@@ -94,15 +96,18 @@ function menu(screen, ready) {
 
 /** @param {string} screen */
 function bar(screen) {
-  const running = connection.lost ? badge('bad', t('offline')) : badge('good', t('live'));
+  const asOf = snapshotMillis();
+  let state = connection.paused ? badge('warn', t('paused')) : badge('good', t('live'));
+  if (asOf) state = badge('plain', t('asOf', time(asOf)));
+  if (isLost() && !connection.paused) state = badge('bad', t('offline'));
   return html`<header class="bar">
     ${selector(screen)}
     <button class="search" aria-label=${t('searchAll')} @click=${search}>
       ${icon('search')}<span>${t('searchAll')}</span><kbd aria-hidden="true">/</kbd>
     </button>
     <span role="status">
-      <button class="live" title=${t('pause')} @click=${switchPause}>
-        ${connection.paused ? badge('warn', t('paused')) : running}
+      <button class="live" title=${t(asOf ? 'readAgain' : 'pause')} @click=${asOf ? refresh : switchPause}>
+        ${state}
       </button>
     </span>
   </header>`;
@@ -110,7 +115,15 @@ function bar(screen) {
 
 /** Asks for what the frame must know before a screen makes its calls. Returns whether that is there. */
 function prepare() {
-  return [grants(), once(NAMESPACES)].every(result => result.data ?? result.failure);
+  const needed = [grants(), polled(NAMESPACES), session.user ? polled('auth/caller') : {data: true}];
+  return needed.every(result => result.data ?? result.failure);
+}
+
+/** What was denied may be allowed now, and lists may show more or less. */
+function followRights() {
+  const rights = JSON.stringify([grants().data, administers()]);
+  if (knownRights && rights !== knownRights) refresh();
+  knownRights = rights;
 }
 
 /** Leads from a link to nothing in particular to what the user may see. */
@@ -129,10 +142,14 @@ function closed() {
 
 function draw() {
   scheduled = false;
-  const mode = once('admin/core/access/mode');
+  const mode = polled('admin/core/access/mode');
+  setClock(mode.data?.nowMillis);
   const loggingIn = !session.user && Boolean(route().params.login || mode.data?.loginRequired);
   const ready = !loggingIn && Boolean(mode.data ?? mode.failure) && prepare();
-  if (ready) land();
+  if (ready) {
+    followRights();
+    land();
+  } else knownRights = '';
   const screen = loggingIn ? 'login' : route().screen;
   // Before the bar, because asking for new data ends a pause.
   let body = loaded({}, () => nothing);
@@ -142,7 +159,7 @@ function draw() {
   render(
     html`${menu(screen, ready)}${ready ? bar(screen) : nothing}
       <main>
-        ${connection.lost && !loggingIn ? notice('bad', t('stale')) : nothing}
+        ${isLost() && !loggingIn ? notice('bad', t('stale')) : nothing}
         ${session.expired ? notice('warn', t('sessionEnded')) : nothing} ${body}${outcome()}
       </main>`,
     document.body,
@@ -150,6 +167,8 @@ function draw() {
   // A dialog may ask for data too.
   if (ready) document.querySelector('dialog')?.dispatchEvent(new Event('draw'));
   followRendered();
+  const covered = /** @type {HTMLElement} */ (document.querySelector('.outcome')).offsetHeight;
+  document.documentElement.style.setProperty('--toast', `${covered}px`);
   const title = document.querySelector('h1');
   if (!title) return;
   document.title = `${title.textContent} · Registry`;
@@ -167,8 +186,6 @@ addEventListener('hashchange', () => {
   repeatCalls(NAMESPACES, 'admin/core/access/grants');
   showMenu(false);
 });
-// Keeps times like "5 minutes ago" true.
-setInterval(redraw, 30_000);
 // The chart is a canvas, so it does not follow the theme by itself.
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 addEventListener('keydown', event => {

@@ -12,10 +12,17 @@ let fading = 0;
 
 /** The outcome of the last action. A failure stays until it is dismissed. */
 export function outcome() {
-  return html`<div role="status">
-    ${message ? html`<div class="toast">${message}${button(t('close'), () => announce(undefined))}</div>` : nothing}
+  return html`<div class="outcome" role="status">
+    ${message ? html`<div class="toast">${said(message)}${button(t('close'), () => announce(undefined))}</div>` : nothing}
   </div>`;
 }
+
+/**
+ * Texts that outlast a render come as functions, because the language may change.
+ * @template T @template {unknown[]} A
+ * @param {T | ((...values: A) => T)} text @param {A} values @returns {T}
+ */
+export const said = (text, ...values) => (text instanceof Function ? text(...values) : text);
 
 /** @param {unknown} content */
 export function announce(content, fades = false) {

@@ -1,7 +1,8 @@
 // What the user may see. The server decides; this only keeps the console from offering or making calls that it denies.
 /** @import {Grant, Result} from './types.js' */
-import {once} from './live.js';
-import {route} from './route.js';
+import {polled} from './live.js';
+import {namespaces} from './namespaces.js';
+import {chosenNamespace, route} from './route.js';
 import {session} from './session.js';
 
 /** @typedef {{namespaceId?: string, groupName?: string, serviceName?: string, dataId?: string}} Names Absent means all. */
@@ -19,13 +20,24 @@ const EVERYTHING = {
 
 /** @returns {Result<Grant[]>} */
 export function grants() {
-  if (!session.user || session.user.globalAdmin) return {data: [EVERYTHING]};
-  const result = once('admin/core/access/grants');
+  if (!session.user) return {data: [EVERYTHING]};
+  const result = polled('admin/core/access/grants');
   return result.failure ? {data: [EVERYTHING]} : result;
 }
 
+/** Also true without a login, where the dialog offers one. */
+export const administers = () =>
+  !session.user || (polled('auth/caller').data?.administrator ?? session.user.globalAdmin);
+
+/** A name that every pattern fits, and that nobody can type. */
+const ANY = '\0';
+
+/** Names for "at least one service or entry", in a namespace or in any. @param {string} [namespaceId] @returns {Names} */
+export const anyIn = namespaceId => ({namespaceId: namespaceId || ANY, groupName: ANY, serviceName: ANY, dataId: ANY});
+
 /** @param {string} pattern `*` stands for any text. */
 function fits(pattern, text = '*') {
+  if (text === ANY) return true;
   const [first = '', ...rest] = pattern.split('*');
   const last = rest.pop();
   if (last === undefined) return text === first;
@@ -58,8 +70,17 @@ export const onlyVisible = () => (may('discover', 'services') ? {} : {visible: t
  * Whether the user may do this with anything in a namespace, or in any.
  * @param {'discover' | 'operate'} action @param {Area} area @param {string} [namespaceId]
  */
-export const mayAny = (action, area, namespaceId) =>
-  held(action, area).some(grant => !namespaceId || fits(grant.namespaceId, namespaceId));
+export const mayAny = (action, area, namespaceId) => may(action, area, anyIn(namespaceId));
+
+/** Where a creation starts: as near to the chosen namespace and the default group as the user may write. @param {Area} area */
+export function writablePlace(area) {
+  const chosen = chosenNamespace();
+  const namespaceId = [chosen, ...namespaces().map(({id}) => id)].find(id => mayAny('operate', area, id)) ?? chosen;
+  const groupName = ['DEFAULT_GROUP', ...held('operate', area).map(grant => grant.groupName.replaceAll('*', ''))].find(
+    groupName => may('operate', area, {...anyIn(namespaceId), groupName}),
+  );
+  return {namespaceId, groupName: groupName ?? 'DEFAULT_GROUP'};
+}
 
 /** @param {Area} area @param {string} [namespaceId] */
 const seesAny = (area, namespaceId) => mayAny('discover', area, namespaceId);

@@ -1,5 +1,6 @@
 // Texts and formats in the chosen language.
 /** @typedef {typeof import('./lang/en.js').default} Texts */
+import {serverNow} from './clock.js';
 import {redraw} from './route.js';
 
 const KEY = 'registry.language';
@@ -57,12 +58,12 @@ export function count(value) {
 export function time(millis) {
   const date = new Date(millis);
   if (Number.isNaN(date.getTime())) return '?';
-  return (date.toDateString() === new Date().toDateString() ? clock : calendar).format(date);
+  return (date.toDateString() === new Date(serverNow()).toDateString() ? clock : calendar).format(date);
 }
 
 /** Returns "5 minutes ago" or "in 2 hours". @param {number} millis */
 export function fromNow(millis) {
-  const distance = millis - Date.now();
+  const distance = millis - serverNow();
   const unit = UNITS.find(([, size]) => Math.abs(distance) >= size);
   if (unit) return relative.format(Math.trunc(distance / unit[1]), unit[0]);
   return t(distance > 5000 ? 'shortly' : 'justNow');

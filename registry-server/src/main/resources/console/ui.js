@@ -29,6 +29,14 @@ export const notice = (tone, content) => html`<div class="notice ${tone}">${cont
 export const button = (label, act, kind = '') =>
   html`<button type="button" class=${kind} @click=${act}>${label}</button>`;
 
+/**
+ * Absent if the user may not change what the names stand for.
+ * @param {import('./rights.js').Area} area @param {import('./rights.js').Names} names
+ * @param {unknown} label @param {() => unknown} act
+ */
+export const writeButton = (area, names, label, act, kind = '') =>
+  may('operate', area, names) ? button(label, act, kind) : nothing;
+
 /** Absent if the user may not open the target. @param {unknown} label @param {string} target */
 export const linkButton = (label, target, kind = '') =>
   mayOpen(target) ? html`<a class="button ${kind}" href=${target}>${label}</a>` : nothing;

@@ -2,7 +2,7 @@
 /** @import {History, HistoryEvent} from '../types.js' */
 import {html, nothing} from '../lit.js';
 import {namespaceName} from '../namespaces.js';
-import {mayOpen} from '../rights.js';
+import {administers, mayOpen} from '../rights.js';
 import {link} from '../route.js';
 import {session} from '../session.js';
 import {t, term, time} from '../text.js';
@@ -38,7 +38,7 @@ const IN_COLUMNS = [
 ];
 
 /** Only administrators may see all callers. */
-export const audit = () => session.user?.globalAdmin || undefined;
+export const audit = () => (session.user && administers()) || undefined;
 
 /** @param {History} history */
 export function eventTable({entries, next}, brief = false) {

@@ -27,7 +27,7 @@ export default {
     'A listener has only received the text. Its client does not report whether it worked, so check the application.',
   twoWrites:
     'A Nacos client whose refresh has failed would ignore a single write. So YAML, properties, JSON and XML go back in two writes, which takes up to 10 s.',
-  perhapsNotHealed: 'Done, but an application may still have the bad values ({0}).',
+  perhapsNotHealed: 'An application may still have the bad values ({0}).',
   healOnRemoval: 'Also take its values back from running Nacos clients, in two writes',
   noEntry: 'This entry does not exist.',
   restInEditor: '{0} more characters follow. The editor shows the whole text.',

@@ -1,5 +1,6 @@
 package io.registry.server.console;
 
+import io.registry.distro.port.DistroClock;
 import io.registry.server.auth.AccessConfig;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.DenialReport;
@@ -70,9 +71,10 @@ final class AccessRoutes {
      * In report mode the console logs in too, or its own calls would fill the report.
      *
      * @param operators null if they have the mode of the clients
+     * @param nowMillis the member's time, since a browser's may be wrong
      */
     private record Mode(
-            String clients, boolean loginRequired, @Nullable String operators) {}
+            String clients, boolean loginRequired, @Nullable String operators, long nowMillis) {}
 
     private static final Comparator<Row> OPEN_FIRST = Comparator.comparing(Row::granted)
             .thenComparing(row -> row.denial().key().toString());
@@ -89,17 +91,20 @@ final class AccessRoutes {
     private static final ParamGroup<ListQuery> LISTING = ListQuery.params(COLUMNS);
 
     private final AccessPolicy policy;
-    private final Mode mode;
+    private final AccessConfig config;
+    private final DistroClock clock;
     private final Function<SearchTerms, ClusterCalls.Results<Part>> parts;
 
-    AccessRoutes(AccessPolicy policy, AccessConfig config, DenialReport report, Core core, ClusterCalls cluster) {
+    AccessRoutes(
+            AccessPolicy policy,
+            AccessConfig config,
+            DenialReport report,
+            Core core,
+            ClusterCalls cluster,
+            DistroClock clock) {
+        this.clock = clock;
         this.policy = policy;
-        mode = new Mode(
-                config.clients().name().toLowerCase(Locale.ROOT),
-                config.operators() != AccessConfig.Login.OPEN,
-                config.operators() == config.clients()
-                        ? null
-                        : config.operators().name().toLowerCase(Locale.ROOT));
+        this.config = config;
         parts = cluster.define("denials", SearchTerms.class, Part.class, search -> local(report.lines(), core, search));
     }
 
@@ -129,8 +134,18 @@ final class AccessRoutes {
     }
 
     private Operation modeOperation() {
-        return Operation.of("Returns the access mode.", call -> RecordJson.success(mode))
+        return Operation.of("Returns the access mode, and the member's time.", call -> RecordJson.success(mode()))
                 .returns(Mode.class);
+    }
+
+    private Mode mode() {
+        return new Mode(
+                config.clients().name().toLowerCase(Locale.ROOT),
+                config.operators() != AccessConfig.Login.OPEN,
+                config.operators() == config.clients()
+                        ? null
+                        : config.operators().name().toLowerCase(Locale.ROOT),
+                clock.wallMillis());
     }
 
     private Operation grantsOperation() {
