@@ -1,10 +1,18 @@
 // Calls of the public API. Paths are relative to /nacos/v3/.
 /** @import {Call, Failure, Params, Responses, Result} from './types.js' */
+import {readFault} from './errors.js';
 import {query} from './route.js';
 import {endSession, session} from './session.js';
-import {t} from './text.js';
 
-const CONFLICT = 20005;
+/** For a response that names no fault, by its code or its status. @type {Record<number, string>} */
+const KINDS = {
+  20004: 'not-found',
+  20005: 'conflict',
+  403: 'forbidden',
+  404: 'not-found',
+  413: 'too-large',
+  503: 'not-ready',
+};
 const TIMEOUT_MILLIS = 60_000;
 
 /**
@@ -22,24 +30,25 @@ export function isFromProxy({ok, headers}) {
 }
 
 /** @param {Failure} failure */
-export function lacksPermission({status, message}) {
-  return status === 403 && message.includes('authorization failed');
-}
+export const lacksPermission = ({kind}) => kind === 'lacks-permission' || kind === 'not-allowed';
 
 /** Whether the token is missing or no longer valid. @param {Failure} failure */
-export function lacksLogin(failure) {
-  return failure.status === 403 && !lacksPermission(failure) && /token|signature|user not found/i.test(failure.message);
-}
+export const lacksLogin = ({kind}) => kind === 'login-needed';
 
 /**
  * Unwraps a response, and ends a session that the server no longer accepts.
- * @param {number} status @param {any} body @returns {Result<any>}
+ * @param {number} status @param {any} body @param {string | null} [fault] @returns {Result<any>}
  */
-export function unwrap(status, body) {
+export function unwrap(status, body, fault) {
   if (status === 200 && !body.code)
     return {data: body.code === 0 ? body.data : body, unreachable: body.unreachable, remaining: body.remaining};
-  const message = body.code === CONFLICT ? t('conflict') : String(body.data ?? body.message ?? body);
-  const failure = {status, code: body.code, message};
+  const message = [body.data, body.message, body].find(each => typeof each === 'string');
+  const failure = {
+    status,
+    code: body.code,
+    message,
+    ...readFault(fault ?? KINDS[body.code] ?? KINDS[status] ?? 'other'),
+  };
   if (lacksLogin(failure)) endSession(true);
   return {failure};
 }
@@ -49,10 +58,16 @@ export async function read(response) {
   if (isFromProxy(response)) {
     const login = response.status < 400 || response.status === 401;
     // Its status must not pass for the server's: a 404 would mean that an entry is absent.
-    return {failure: {status: 0, message: login ? t('proxyLogin') : t('proxyError', response.status)}};
+    return {
+      failure: {status: 0, kind: login ? 'proxy-login' : 'proxy-error', values: {status: String(response.status)}},
+    };
   }
   const json = response.headers.get('Content-Type')?.includes('json');
-  return unwrap(response.status, await (json ? response.json() : response.text()));
+  return unwrap(
+    response.status,
+    await (json ? response.json() : response.text()),
+    response.headers.get('Registry-Fault'),
+  );
 }
 
 /** @param {Call} call @returns {Promise<Result<any>>} Never rejects. */
@@ -76,7 +91,7 @@ export function download(call, fileName) {
 /** @param {unknown} error */
 function unanswered(error) {
   console.info('call not answered', error);
-  return {failure: {status: 0, message: t('noAnswer')}};
+  return {failure: {status: 0, kind: 'no-answer'}};
 }
 
 /** @param {Call} call */

@@ -226,11 +226,11 @@ async function receive(calls, targets, signal, silence) {
     const lines = (rest + chunk.value).split('\n');
     rest = lines.pop() ?? '';
     for (const line of lines.filter(Boolean)) {
-      const {call, status, body} = JSON.parse(line);
+      const {call, status, body, fault} = JSON.parse(line);
       const slot = targets[call];
       // A permission may be back before the frame has seen it go, and a denial is the last line of its call.
       if (status === 403 && slot?.result.data) setTimeout(() => isShown(slot) && refresh(), 2 * REPEAT_MILLIS);
-      if (slot) slot.result = unwrap(status, body);
+      if (slot) slot.result = unwrap(status, body, fault);
       redraw();
     }
   }

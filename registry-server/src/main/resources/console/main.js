@@ -25,7 +25,7 @@ let knownRights = '';
 const broken = () =>
   heading(
     t('notLoaded'),
-    t('noAnswer'),
+    t('error.no-answer'),
     button(t('reload'), () => location.reload()),
   );
 const search = async () => (await import('./search.js')).openSearch();

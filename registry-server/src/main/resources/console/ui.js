@@ -1,6 +1,7 @@
 // The building blocks of screens. Values are bound as text, never as HTML.
 /** @import {Call, Failure, Page, Result, Service} from './types.js' */
 import {curl, lacksLogin, lacksPermission} from './api.js';
+import {sentence} from './errors.js';
 import {icon} from './icons.js';
 import {html, nothing, repeat} from './lit.js';
 import {namespaceName} from './namespaces.js';
@@ -178,8 +179,8 @@ export function permission(action, {namespaceId = '*', groupName = '*', serviceN
 /** @param {Failure} failure @param {string} need */
 export function failed(failure, need) {
   /** @type {unknown} */
-  let text = failure.message;
-  const [, action, resource] = /missing permission: (\w+) on (\S+:[^\s;]+)[;)]/.exec(failure.message) ?? [];
+  let text = sentence(failure);
+  const {action, resource} = failure.values ?? {};
   const missing = action && resource ? t('permissionOn', action, resource) : need;
   if (lacksPermission(failure)) text = t('lacks', session.user?.username ?? '', missing);
   if (lacksLogin(failure)) text = html`${t('needsLogin', need)} ${loginLink()}`;

@@ -1,4 +1,5 @@
 import problems from './en/problems.js';
+import errors from './en/errors.js';
 import events from './en/events.js';
 import naming from './en/naming.js';
 import entry from './en/entry.js';
@@ -29,9 +30,6 @@ const texts = {
   stale: 'The connection to the server is lost. This screen may be out of date.',
   notLoaded: 'Screen not loaded',
   reload: 'Reload',
-  proxyError: 'A proxy answered with status {0} in place of the server.',
-  proxyLogin: 'A proxy answered in place of the server. Reload the page to log in to it.',
-  noAnswer: 'The server did not answer.',
   unreachable: 'No answer from {0}, so this may be incomplete.',
   loading: 'Loading…',
   menu: 'Menu',
@@ -48,11 +46,8 @@ const texts = {
     'The first user is nacos. Unless you set its password, the first start printed it or wrote it to the file admin-password in the data directory.',
   user: 'User',
   password: 'Password',
-  wrongLogin: 'Wrong user name or password.',
   ssoSignIn: 'Sign in with SSO',
   ssoLead: 'Use your company account, or enter a user and password.',
-  ssoFailed: 'Single sign-on failed ({0}).',
-  loginUnavailable: 'The password cannot be checked now ({0}).',
   'tab.sources': 'Company login',
   loginSources: 'Login sources',
   protocolOfLogin: 'Protocol',
@@ -349,6 +344,7 @@ const texts = {
   endNow: 'end now',
 
   ...problems,
+  ...errors,
   ...events,
   ...naming,
   ...entry,

@@ -1,4 +1,5 @@
 import problems from './zh/problems.js';
+import errors from './zh/errors.js';
 import events from './zh/events.js';
 import naming from './zh/naming.js';
 import entry from './zh/entry.js';
@@ -30,9 +31,6 @@ const texts = {
   stale: '与服务器的连接已断开，页面内容可能已过时。',
   notLoaded: '页面加载失败',
   reload: '重新加载',
-  proxyError: '代理代替服务器返回了状态码 {0}。',
-  proxyLogin: '代理代替服务器作出了响应。请刷新页面以登录该代理。',
-  noAnswer: '服务器没有响应。',
   unreachable: '{0} 没有响应，结果可能不完整。',
   loading: '加载中…',
   menu: '菜单',
@@ -48,11 +46,8 @@ const texts = {
   loginLead: '初始用户为 nacos。若未设置密码，首次启动时会打印密码，或写入数据目录下的 admin-password 文件。',
   user: '用户',
   password: '密码',
-  wrongLogin: '用户名或密码错误。',
   ssoSignIn: '使用单点登录（SSO）',
   ssoLead: '使用公司账号登录，或输入用户名和密码。',
-  ssoFailed: '单点登录失败（{0}）。',
-  loginUnavailable: '暂时无法验证密码（{0}）。',
   'tab.sources': '公司登录',
   loginSources: '登录来源',
   protocolOfLogin: '协议',
@@ -336,6 +331,7 @@ const texts = {
   endNow: '立即失效',
 
   ...problems,
+  ...errors,
   ...events,
   ...naming,
   ...entry,

@@ -79,7 +79,7 @@ const translated = message => (language === 'zh' ? inChinese(message) : message)
 
 /** @param {Result<Preview>} preview @returns {Result<Preview>} */
 const worded = (preview = {}) =>
-  preview.failure ? {failure: {...preview.failure, message: translated(preview.failure.message)}} : preview;
+  preview.failure ? {failure: {...preview.failure, message: translated(preview.failure.message ?? '')}} : preview;
 
 /** @param {Event} event */
 async function choose(event) {

@@ -1,5 +1,6 @@
 /** @import {Failure} from '../types.js' */
 import {send} from '../api.js';
+import {sentence} from '../errors.js';
 import {html, nothing} from '../lit.js';
 import {once} from '../live.js';
 import {here, redraw, route} from '../route.js';
@@ -34,12 +35,7 @@ export function view() {
 }
 
 /** @param {Failure} failed */
-function explain({status, message}) {
-  if (!status) return message;
-  if (byProvider) return t('ssoFailed', message);
-  if (message.startsWith('user not found')) return t('wrongLogin');
-  return status === 503 ? t('loginUnavailable', message) : message;
-}
+const explain = failed => (byProvider && failed.status ? t('ssoFailed', sentence(failed)) : sentence(failed));
 
 /** @param {string} url */
 function leaveFor(url) {

@@ -1,7 +1,7 @@
 package io.registry.api.error;
 
 /** A call failed. A rejected call has no effect; after {@link ErrorCode#UNREACHABLE} the outcome is unknown. */
-public final class RegistryException extends RuntimeException {
+public class RegistryException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class RegistryException extends RuntimeException {
     }
 
     /** Returns why the call failed. */
-    public ErrorCode code() {
+    public final ErrorCode code() {
         return code;
     }
 
@@ -22,7 +22,7 @@ public final class RegistryException extends RuntimeException {
      * Returns whether the failure is transient, so that the same call may succeed later. The client then retries
      * ephemeral registrations, subscriptions and watches by itself. Otherwise the call was rejected.
      */
-    public boolean isRetryable() {
+    public final boolean isRetryable() {
         return switch (code) {
             case UNREACHABLE, OVERLOADED, NOT_READY, UNREGISTERED, NO_LEADER, STORAGE, INTERNAL -> true;
             default -> false;
@@ -31,7 +31,7 @@ public final class RegistryException extends RuntimeException {
 
     /** Returns the message, never null. */
     @Override
-    public String getMessage() {
+    public final String getMessage() {
         String message = super.getMessage();
         return message == null ? code.name() : message;
     }

@@ -7,6 +7,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.api.model.ServiceKey;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryEvent;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
@@ -66,8 +67,23 @@ public final class AccessPolicy {
      * The caller of a call, and whether the call is allowed.
      *
      * @param refusal the error message for the caller; null if the call is allowed
+     * @param fault that of the refusal, see {@link Fault}
      */
-    public record Decision(Principal principal, @Nullable String refusal) {
+    public record Decision(Principal principal, @Nullable String refusal, String fault) {
+        public Decision(Principal principal, @Nullable String refusal) {
+            this(principal, refusal, refusal == null ? "" : Fault.kind(ErrorCode.FORBIDDEN));
+        }
+
+        public Decision because(Fault kind) {
+            return new Decision(principal, refusal, kind.with());
+        }
+
+        /** Throws {@code FORBIDDEN} unless the call is allowed. */
+        public void require() {
+            if (refusal != null) {
+                throw Fault.restore(ErrorCode.FORBIDDEN, refusal, fault);
+            }
+        }
 
         public boolean allowed() {
             return refusal == null;
@@ -181,18 +197,28 @@ public final class AccessPolicy {
         }
         // The audit log aggregates by the reason, and has a field for the resource.
         Decision denial = deny(attempt, principal, why, rule.verb() == null ? "" : resource.toString());
-        return why.equals(NOT_ALLOWED) ? new Decision(principal, lacks(principal, rule, resource.toString())) : denial;
+        if (why.equals(NOT_ALLOWED)) {
+            RegistryException lack = lacks(principal, rule, resource.toString());
+            return new Decision(principal, lack.getMessage(), Fault.of(lack));
+        }
+        return problem == null
+                ? denial
+                : denial.because(problem.equals(NEEDS_LOGIN) ? Fault.TOKEN_NOT_ENOUGH : Fault.LOGIN_NEEDED);
     }
 
     /** Returns the error for a user who lacks what a rule asks for. The user must know the resource's name already. */
-    public static String lacks(Principal caller, Rule rule, String resource) {
+    public static RegistryException lacks(Principal caller, Rule rule, String resource) {
         Verb verb = rule.verb();
         String missing = verb == null
                 ? "role: " + Account.ADMIN_ROLE
                 : "permission: " + verb.name().toLowerCase(Locale.ROOT) + " on "
                         + UntrustedText.sanitize(resource, PermissionPattern.LENGTH_MAX);
         boolean byToken = caller.isReadOnly() && verb != Verb.DISCOVER;
-        return NOT_ALLOWED + " (missing " + missing + (byToken ? "; this API token is read-only)" : ")");
+        String message = NOT_ALLOWED + " (missing " + missing + (byToken ? "; this API token is read-only)" : ")");
+        // A description may stand in place of a resource that the caller must not learn of.
+        return verb == null || !resource.contains(":")
+                ? Fault.NOT_ALLOWED.error(ErrorCode.FORBIDDEN, message)
+                : Fault.LACKS_PERMISSION.error(ErrorCode.FORBIDDEN, message, Fault.kind(verb), resource);
     }
 
     /** Counts and audits a denial. Public for those that no {@link Rule} expresses, such as of a cross-site call. */
@@ -329,7 +355,7 @@ public final class AccessPolicy {
             return caller.name();
         }
         if (!isAdministrator(caller)) {
-            throw new RegistryException(ErrorCode.FORBIDDEN, lacks(caller, Rule.ADMINISTER, ""));
+            throw lacks(caller, Rule.ADMINISTER, "");
         }
         return named;
     }

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -111,8 +112,8 @@ final class LoginLimits {
     }
 
     private static RegistryException overLimit(long waitNanos) {
-        return new RegistryException(
-                ErrorCode.OVER_LIMIT,
-                "too many failed logins, try again in " + (TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1) + " s");
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(waitNanos) + 1;
+        return Fault.TOO_MANY_LOGINS.error(
+                ErrorCode.OVER_LIMIT, "too many failed logins, try again in " + seconds + " s", seconds);
     }
 }

@@ -4,6 +4,7 @@ import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Accounts;
 import io.registry.server.core.model.account.ApiToken;
@@ -74,7 +75,7 @@ public final class TokenOperator {
     public CompletionStage<Created> create(
             String creator, String user, String name, boolean readOnly, long expiresAtMillis) {
         if (name.length() > ApiToken.NAME_MAX || !NAME.matcher(name).matches()) {
-            throw AccountOperator.invalid("name: " + UntrustedText.truncate(name) + " (expected: at most "
+            throw Fault.TOKEN_NAME.invalid("name: " + UntrustedText.truncate(name) + " (expected: at most "
                     + ApiToken.NAME_MAX + " letters, digits, blanks, dots, hyphens and underscores)");
         }
         String text = ApiTokens.generate(secrets);
@@ -99,8 +100,8 @@ public final class TokenOperator {
                 }
                 case ABSENT -> throw AccountOperator.unknown(user);
                 case CONFLICT ->
-                    throw AccountOperator.invalid(
-                            "name: " + name + " (expected: one that no other token of " + user + " has)");
+                    throw Fault.TOKEN_EXISTS.invalid(
+                            "name: " + name + " (expected: one that no other token of " + user + " has)", user, name);
             });
         });
     }

@@ -45,7 +45,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,7 +178,7 @@ final class ChangeStreams {
                     route.watch() == Watch.LOCAL ? local : acrossMembers,
                     call.by(decision.principal()),
                     versions.apply(call),
-                    decision.refusal()));
+                    decision));
         }
         if (!room.tryAcquire()) {
             rejected.increment();
@@ -278,7 +277,7 @@ final class ChangeStreams {
         } catch (RejectedRequest e) {
             return e.response();
         } catch (RegistryException e) {
-            return NacosDialect.V3.error(e.code(), e.getMessage());
+            return NacosDialect.V3.error(e);
         } catch (RuntimeException e) {
             LOG.error("watched call failed, answered with 500: {}", call.path(), e);
             return NacosDialect.V3.error(ErrorCode.INTERNAL, "server error");
@@ -291,7 +290,7 @@ final class ChangeStreams {
             WatchScheduler scheduler,
             HttpCall call,
             LongSupplier version,
-            @Nullable String refusal) {
+            AccessPolicy.Decision decision) {
         /** Includes the user, because some responses show only what that user may see. */
         Object key() {
             return List.of(call.caller(), text);
@@ -361,18 +360,18 @@ final class ChangeStreams {
         private final int index;
         private final Target target;
         private final LineStream stream;
-        private volatile @Nullable String refusal;
+        private volatile AccessPolicy.Decision decision;
         private long sentChecksum;
 
         Follower(int index, Target target, LineStream stream) {
             this.index = index;
             this.target = target;
             this.stream = stream;
-            this.refusal = target.refusal();
+            this.decision = target.decision();
         }
 
         void start() {
-            if (refusal == null) {
+            if (decision.allowed()) {
                 target.scheduler()
                         .follow(target.key(), () -> evaluate(target.route(), target.call()), target.version(), this);
             } else {
@@ -386,17 +385,20 @@ final class ChangeStreams {
 
         void reauthorize() {
             // What an anonymous caller may do changes only with a restart.
-            if (refusal == null && target.call().caller().isKnown()) {
-                refusal = auth.decide(target.route().access(), target.call()).refusal();
+            if (decision.allowed() && target.call().caller().isKnown()) {
+                decision = auth.decide(target.route().access(), target.call());
             }
-            if (refusal != null) {
+            if (!decision.allowed()) {
                 refuse();
             }
         }
 
         private void refuse() {
             stop();
-            accept(ResultBody.error(403, ResultBody.Code.ACCESS_DENIED, refusal), REFUSAL_CHECKSUM);
+            accept(
+                    ResultBody.error(403, ResultBody.Code.ACCESS_DENIED, decision.refusal())
+                            .because(decision.fault()),
+                    REFUSAL_CHECKSUM);
         }
 
         @Override
@@ -419,7 +421,10 @@ final class ChangeStreams {
                             response.status(),
                             ResultBody.Code.PARAMETER_INVALID,
                             response.body().strip());
-            byte[] head = ("{\"call\":" + index + ",\"status\":" + json.status() + ",\"body\":")
+            String fault = response.headers().get(Response.FAULT);
+            // A fault has no character that JSON escapes.
+            byte[] head = ("{\"call\":" + index + ",\"status\":" + json.status()
+                            + (fault == null ? "" : ",\"fault\":\"" + fault + "\"") + ",\"body\":")
                     .getBytes(StandardCharsets.US_ASCII);
             return ByteBuffer.allocate(head.length + json.length() + 2)
                     .put(head)

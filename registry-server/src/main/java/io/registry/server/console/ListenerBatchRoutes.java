@@ -1,8 +1,6 @@
 package io.registry.server.console;
 
 import com.google.common.collect.Lists;
-import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Grant;
 import io.registry.server.auth.Resource;
@@ -139,10 +137,8 @@ final class ListenerBatchRoutes {
         Predicate<ConfigKey> readable = policy.readableEntries(call.caller());
         for (ConfigKey key : keys) {
             if (!readable.test(key)) {
-                throw new RegistryException(
-                        ErrorCode.FORBIDDEN,
-                        AccessPolicy.lacks(
-                                call.caller(), Rule.INSPECT, Resource.of(key).toString()));
+                throw AccessPolicy.lacks(
+                        call.caller(), Rule.INSPECT, Resource.of(key).toString());
             }
         }
         if (call.params().get(FAILING)) {

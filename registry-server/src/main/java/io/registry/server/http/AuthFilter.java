@@ -3,6 +3,7 @@ package io.registry.server.http;
 import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.Rule;
+import io.registry.server.core.model.Fault;
 
 /**
  * Authorizes calls and applies the cross-site checks. Every denial goes through the guard, which counts and audits it.
@@ -27,7 +28,7 @@ public record AuthFilter(Guard guard, CallListener listener, CrossSiteCheck cros
             return decision;
         }
         String unsafe = crossSite.refusalOfHost(rule, call);
-        return unsafe == null ? decision : guard.deny(rule, call, unsafe);
+        return unsafe == null ? decision : guard.deny(rule, call, unsafe).because(Fault.UNKNOWN_HOST);
     }
 
     /** Records that a CORS preflight was denied. Its parameters are not read. */

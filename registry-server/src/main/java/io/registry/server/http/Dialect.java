@@ -1,7 +1,9 @@
 package io.registry.server.http;
 
 import io.registry.api.error.ErrorCode;
+import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +33,11 @@ public interface Dialect {
 
     /** Renders an error with the usual status of its code. */
     default Response error(ErrorCode code, String message) {
-        return error(HttpErrors.status(code), code, message);
+        return error(HttpErrors.status(code), code, message).because(Fault.kind(code));
+    }
+
+    default Response error(RegistryException error) {
+        return error(error.code(), error.getMessage()).because(Fault.of(error));
     }
 
     /** Returns the response while the node is not ready. */

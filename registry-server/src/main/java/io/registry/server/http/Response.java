@@ -1,6 +1,7 @@
 package io.registry.server.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ public record Response(
     private static final byte[] NOTHING = new byte[0];
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain;charset=UTF-8";
+
+    /** The header with the fault of an error, see {@link io.registry.server.core.model.Fault}. */
+    public static final String FAULT = "Registry-Fault";
 
     /** The plain {@code ok} of a successful write. */
     public static final Response OK = text(200, "ok");
@@ -74,6 +78,13 @@ public record Response(
     /** Returns a copy whose only additional header is {@code Authorization}. */
     public Response withBearer(String token) {
         return with(Map.of("Authorization", "Bearer " + token));
+    }
+
+    /** Returns a copy that also names the fault of this error. */
+    public Response because(String fault) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(FAULT, fault);
+        return with(all);
     }
 
     /** Returns a copy with the additional headers replaced. */

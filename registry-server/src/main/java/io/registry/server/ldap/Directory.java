@@ -10,6 +10,7 @@ import io.registry.server.auth.PasswordMemory;
 import io.registry.server.auth.Secrets;
 import io.registry.server.concurrent.ConcurrencyLimit;
 import io.registry.server.core.member.Problem;
+import io.registry.server.core.model.Fault;
 import io.registry.server.ldap.LdapConnection.Step;
 import io.registry.server.net.RateLimitedLog;
 import java.io.IOException;
@@ -281,6 +282,6 @@ final class Directory implements LoginSource {
     }
 
     private static RegistryException unavailable(String cause) {
-        return new RegistryException(ErrorCode.NOT_READY, "the LDAP directory is unavailable: " + cause);
+        return Fault.SOURCE_DOWN.error(ErrorCode.NOT_READY, "the LDAP directory is unavailable: " + cause, "LDAP");
     }
 }

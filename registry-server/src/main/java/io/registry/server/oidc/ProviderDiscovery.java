@@ -8,6 +8,7 @@ import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -255,6 +256,6 @@ final class ProviderDiscovery {
     }
 
     static RegistryException unavailable(String cause) {
-        return new RegistryException(ErrorCode.NOT_READY, "the OIDC provider is unavailable: " + cause);
+        return Fault.SOURCE_DOWN.error(ErrorCode.NOT_READY, "the OIDC provider is unavailable: " + cause, "OIDC");
     }
 }

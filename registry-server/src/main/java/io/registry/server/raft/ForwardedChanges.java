@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
 import io.registry.server.core.member.ClusterChanges;
 import io.registry.server.core.member.MemberAddress;
+import io.registry.server.core.model.Fault;
 import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortMessages.Outcome;
@@ -61,7 +62,7 @@ final class ForwardedChanges implements ClusterChanges {
         try {
             MemberAddress.read(address);
         } catch (IllegalArgumentException e) {
-            throw new RegistryException(ErrorCode.INVALID_PARAMETER, "address: " + e.getMessage());
+            throw Fault.MEMBER_ADDRESS.invalid("address: " + e.getMessage());
         }
         run(RaftPortMessages.ADD, address);
     }
@@ -86,7 +87,7 @@ final class ForwardedChanges implements ClusterChanges {
             throw new RegistryException(ErrorCode.NOT_READY, "server is stopping, please try again later!");
         }
         if (!outcome.code().isEmpty()) {
-            throw new RegistryException(code(outcome.code()), outcome.message());
+            throw Fault.restore(code(outcome.code()), outcome.message(), outcome.fault());
         }
     }
 

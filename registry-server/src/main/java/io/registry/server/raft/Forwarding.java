@@ -3,6 +3,7 @@ package io.registry.server.raft;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.RegistryLoop;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.CommandResult;
 import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortMessages.Outcome;
@@ -235,7 +236,7 @@ final class Forwarding {
         for (int i = 0; i < batch.size(); i++) {
             settle(
                     batch.get(i),
-                    i < outcomes.size() ? outcomes.get(i) : new Outcome(0, "INTERNAL", "no outcome", false));
+                    i < outcomes.size() ? outcomes.get(i) : new Outcome(0, "INTERNAL", "no outcome", "", false));
         }
     }
 
@@ -254,7 +255,7 @@ final class Forwarding {
             ErrorCode code = outcome.code().equals(ErrorCode.OVERLOADED.name())
                     ? ErrorCode.OVERLOADED
                     : outcome.code().equals(ErrorCode.NO_LEADER.name()) ? ErrorCode.NO_LEADER : ErrorCode.STORAGE;
-            proposal.answer.completeExceptionally(new RegistryException(code, outcome.message()));
+            proposal.answer.completeExceptionally(Fault.restore(code, outcome.message(), outcome.fault()));
         }
     }
 }

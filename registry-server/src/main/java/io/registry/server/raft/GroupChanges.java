@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.core.member.ClusterMember;
 import io.registry.server.core.member.MemberAddress;
+import io.registry.server.core.model.Fault;
 import io.registry.server.raft.port.RaftPortClient;
 import io.registry.server.raft.port.RaftPortMessages;
 import io.registry.server.raft.port.RaftPortMessages.Hello;
@@ -114,7 +115,9 @@ final class GroupChanges {
             throw Refusal.noLeader();
         }
         if (!busy.compareAndSet(false, true)) {
-            throw illegal("another membership change is in progress (expected: one at a time; try again later)");
+            throw Fault.MEMBER_BUSY.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "another membership change is in progress (expected: one at a time; try again later)");
         }
         try {
             change.run();
@@ -126,11 +129,16 @@ final class GroupChanges {
     private void add(RaftMember leader, String http) throws IOException {
         List<ClusterMember> members = new ArrayList<>(leader.members());
         if (members.stream().anyMatch(each -> MemberAddress.same(each.http(), http))) {
-            throw illegal("address: " + http + " (expected: not that of a member: " + members + ")");
+            throw Fault.MEMBER_EXISTS.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + http + " (expected: not that of a member: " + members + ")",
+                    http);
         }
         if (members.size() >= MEMBERS_MAX) {
-            throw illegal(
-                    "members: " + members.size() + " (expected: less than " + MEMBERS_MAX + " before one is added)");
+            throw Fault.MEMBERS_FULL.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "members: " + members.size() + " (expected: less than " + MEMBERS_MAX + " before one is added)",
+                    MEMBERS_MAX);
         }
         ClusterMember node = candidate(http, members);
         checkFeatureLevel(node);
@@ -144,9 +152,12 @@ final class GroupChanges {
         int supported = group.status(node.raft()).featureLevel();
         int committed = featureLevel.getAsInt();
         if (supported < committed) {
-            throw illegal("address: " + node.http() + ", a server of feature level " + supported
-                    + " (expected: at least the cluster's, " + committed
-                    + "; upgrade it to the version of the others)");
+            throw Fault.MEMBER_OLD.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + node.http() + ", a server of feature level " + supported
+                            + " (expected: at least the cluster's, " + committed
+                            + "; upgrade it to the version of the others)",
+                    node.http());
         }
     }
 
@@ -205,30 +216,48 @@ final class GroupChanges {
         try {
             hello = group.hello(raft);
         } catch (RaftPortClient.ForeignNode e) {
-            throw illegal("address: " + http + ", which belongs to another cluster (expected: a node with a new"
-                    + " data directory)");
+            throw Fault.MEMBER_USED.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + http + ", which belongs to another cluster (expected: a node with a new"
+                            + " data directory)",
+                    http);
         } catch (IOException e) {
-            throw illegal(
+            throw Fault.MEMBER_SILENT.error(
+                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", which does not answer on its Raft port " + raft + ": " + e.getMessage()
-                            + " (expected: a node that was started with the secret and the name of the cluster, and waits)");
+                            + " (expected: a node that was started with the secret and the name of the cluster, and waits)",
+                    http,
+                    raft);
         }
         ClusterMember node = hello.self();
         if (!MemberAddress.same(node.http(), http)) {
-            throw illegal("address: " + http + ", but the node there advertises " + node.http()
-                    + " (expected: the address that it advertises)");
+            throw Fault.MEMBER_ALIAS.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + http + ", but the node there advertises " + node.http()
+                            + " (expected: the address that it advertises)",
+                    http,
+                    node.http());
         }
         if (hello.known().left()) {
-            throw illegal("address: " + http + ", a member that was removed (expected: a node with a new data"
-                    + " directory)");
+            throw Fault.MEMBER_USED.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + http + ", a member that was removed (expected: a node with a new data"
+                            + " directory)",
+                    http);
         }
         if (members.stream().anyMatch(each -> each.id().equals(node.id()))
                 || hello.known().has(node.id())) {
-            throw illegal("address: " + http + ", which belongs to a cluster already (expected: a node that waits)");
+            throw Fault.MEMBER_USED.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "address: " + http + ", which belongs to a cluster already (expected: a node that waits)",
+                    http);
         }
         if (hello.known().members().isEmpty()) {
-            throw illegal(
+            throw Fault.MEMBER_LOST.error(
+                    ErrorCode.ILLEGAL_STATE,
                     "address: " + http + ", which has not found this cluster yet (expected: a node configured with"
-                            + " the members' addresses; try again later)");
+                            + " the members' addresses; try again later)",
+                    http);
         }
         return node;
     }
@@ -239,14 +268,19 @@ final class GroupChanges {
                 .filter(each -> MemberAddress.same(each.http(), node)
                         || each.id().value().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new RegistryException(
-                        ErrorCode.NOT_FOUND, "member: " + node + " (expected: one of " + members + ")"));
+                .orElseThrow(() -> Fault.NO_MEMBER.error(
+                        ErrorCode.NOT_FOUND, "member: " + node + " (expected: one of " + members + ")", node));
         members.remove(member);
         List<NodeId> reachable = reachable(leader, members);
         int majority = members.size() / 2 + 1;
         if (reachable.size() < majority) {
-            throw illegal("member: " + member + ", without which " + members.size() + " members are left, of whom "
-                    + reachable.size() + " answer (expected: at least " + majority + ", a majority)");
+            throw Fault.MAJORITY_NEEDED.error(
+                    ErrorCode.ILLEGAL_STATE,
+                    "member: " + member + ", without which " + members.size() + " members are left, of whom "
+                            + reachable.size() + " answer (expected: at least " + majority + ", a majority)",
+                    members.size(),
+                    reachable.size(),
+                    majority);
         }
         if (leader.is(member.id())) {
             // Members that leave together would hand the lead back and forth.

@@ -80,7 +80,7 @@ final class GroupRequestHandler implements RaftPortServer.Handler {
             OptionalLong committed = open == null ? OptionalLong.empty() : open.leaderCommit(request.length > 0);
             return RaftPortMessages.encodeOutcomes(List.of(
                     committed.isPresent()
-                            ? new Outcome(committed.getAsLong(), "", group.ownSlowDisk(open), false)
+                            ? new Outcome(committed.getAsLong(), "", group.ownSlowDisk(open), "", false)
                             : Outcome.refused(new RegistryException(
                                     ErrorCode.NO_LEADER, "this member does not lead a majority"))));
         }

@@ -2,8 +2,10 @@ package io.registry.server.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.registry.api.error.ErrorCode;
 import io.registry.server.core.member.Problem;
 import io.registry.server.core.member.Reason;
+import io.registry.server.core.model.Fault;
 import io.registry.server.diagnostics.LargestShare;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +38,21 @@ class ConsoleTextsTest {
                 .containsAll(Stream.of(Problem.Kind.values())
                         .map(kind -> "problem." + kind.externalName())
                         .toList());
+    }
+
+    /** The other language has the same texts and placeholders. */
+    @Test
+    void everyKindOfErrorHasASentenceWithItsValues() throws IOException {
+        Map<String, Set<String>> texts = placeholders("en");
+        for (ErrorCode code : ErrorCode.values()) {
+            assertThat(texts.get("error." + Fault.kind(code))).as("%s", code).isSubsetOf("detail");
+        }
+        for (Fault fault : Fault.values()) {
+            assertThat(texts.get("error." + Fault.kind(fault)))
+                    .as("%s", fault)
+                    .filteredOn(name -> !name.equals("detail"))
+                    .containsExactlyInAnyOrderElementsOf(fault.names());
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -181,7 +182,7 @@ public final class Members implements PeerCalls.Answers {
 
     private static byte[] refusal(String call, Throwable cause) {
         if (cause instanceof RegistryException refused) {
-            return PeerCommandCodec.refusal(refused.code(), refused.getMessage());
+            return PeerCommandCodec.refusal(refused.code(), refused.getMessage(), Fault.of(refused));
         }
         if (cause instanceof RejectedExecutionException) {
             return PeerCommandCodec.refusal(ErrorCode.OVERLOADED, "too many calls");

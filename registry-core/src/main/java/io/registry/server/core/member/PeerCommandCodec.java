@@ -12,6 +12,7 @@ import io.registry.distro.model.Version;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.event.Origin;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.persistent.NamingStorage;
 import io.registry.server.schema.ForwardProto;
 import java.nio.ByteBuffer;
@@ -94,7 +95,7 @@ final class PeerCommandCodec {
         R decode(byte[] bytes) {
             ForwardProto.Reply reply = Messages.parse(ForwardProto.Reply.parser(), ByteBuffer.wrap(bytes));
             if (!reply.getRefusal().isEmpty()) {
-                throw new RegistryException(errorCode(reply.getRefusal()), reply.getMessage());
+                throw Fault.restore(errorCode(reply.getRefusal()), reply.getMessage(), reply.getFault());
             }
             return reader.apply(reply);
         }
@@ -186,9 +187,14 @@ final class PeerCommandCodec {
 
     /** Encodes the reply that rejects a command of any kind. */
     static byte[] refusal(ErrorCode code, String message) {
+        return refusal(code, message, "");
+    }
+
+    static byte[] refusal(ErrorCode code, String message, String fault) {
         return ForwardProto.Reply.newBuilder()
                 .setRefusal(code.name())
                 .setMessage(message)
+                .setFault(fault)
                 .build()
                 .toByteArray();
     }

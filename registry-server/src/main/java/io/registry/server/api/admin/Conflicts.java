@@ -2,6 +2,7 @@ package io.registry.server.api.admin;
 
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.Handler;
 import io.registry.server.http.NacosDialect;
 
@@ -17,7 +18,7 @@ final class Conflicts {
                 return handler.handle(call);
             } catch (RegistryException e) {
                 if (e.code() == ErrorCode.ILLEGAL_STATE) {
-                    return NacosDialect.V3.error(409, e.code(), e.getMessage());
+                    return NacosDialect.V3.error(409, e.code(), e.getMessage()).because(Fault.of(e));
                 }
                 throw e;
             }

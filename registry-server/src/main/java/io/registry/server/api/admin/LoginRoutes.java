@@ -12,6 +12,7 @@ import io.registry.server.auth.Logins;
 import io.registry.server.auth.Principal;
 import io.registry.server.auth.Tokens;
 import io.registry.server.core.command.Readiness;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.http.Access;
 import io.registry.server.http.Audit;
@@ -89,7 +90,7 @@ final class LoginRoutes {
         }
         Account account = logins.account(user, password, call.address().proven());
         if (account == null) {
-            return Response.text(403, Logins.WRONG_LOGIN);
+            return Response.text(403, Logins.WRONG_LOGIN).because(Fault.WRONG_LOGIN.with());
         }
         Duration life = account.external() == null ? tokens.life() : external.sessionLife();
         String token = tokens.issue(account, life);
@@ -100,7 +101,7 @@ final class LoginRoutes {
         Principal caller = identity.principal();
         Principal.Token source = caller.token();
         if (source == null) {
-            return Response.text(403, String.valueOf(identity.problem()));
+            return Response.text(403, String.valueOf(identity.problem())).because(Fault.WRONG_LOGIN.with());
         }
         String token = tokens.issue(caller.name(), source);
         return RecordJson.bare(

@@ -1,12 +1,12 @@
 package io.registry.server.api.admin;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.AccountOperator;
 import io.registry.server.auth.CallerRights;
 import io.registry.server.auth.ExternalUsers;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.Account;
 import io.registry.server.core.model.account.Permission;
 import io.registry.server.core.query.Page;
@@ -103,8 +103,10 @@ final class RightsRoutes {
         String name = policy.managedUser(call.caller(), call.params().get(USER));
         Account stored = accounts.accounts().user(name);
         if (stored == null) {
-            throw new RegistryException(
-                    ErrorCode.NOT_FOUND, "username: " + UntrustedText.truncate(name) + " (expected: an existing user)");
+            throw Fault.NO_USER.error(
+                    ErrorCode.NOT_FOUND,
+                    "username: " + UntrustedText.truncate(name) + " (expected: an existing user)",
+                    name);
         }
         Account user = policy.sources().mapped(stored);
         return RecordJson.success(new UserRights(

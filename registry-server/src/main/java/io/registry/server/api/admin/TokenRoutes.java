@@ -1,10 +1,10 @@
 package io.registry.server.api.admin;
 
 import io.registry.api.error.ErrorCode;
-import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.auth.TokenOperator;
 import io.registry.server.codec.UntrustedText;
+import io.registry.server.core.model.Fault;
 import io.registry.server.core.model.account.ApiToken;
 import io.registry.server.core.query.Page;
 import io.registry.server.core.query.Paging;
@@ -83,7 +83,7 @@ final class TokenRoutes {
 
     private Response create(HttpCall call) {
         if (call.caller().roles() != null) {
-            throw new RegistryException(
+            throw Fault.TOKEN_NOT_ENOUGH.error(
                     ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED + " A provider's JWT cannot create API tokens");
         }
         Params params = call.params();
@@ -112,7 +112,7 @@ final class TokenRoutes {
 
     private Response revoke(HttpCall call) {
         if (call.caller().isReadOnly()) {
-            throw new RegistryException(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
+            throw Fault.NOT_ALLOWED.error(ErrorCode.FORBIDDEN, AccessPolicy.NOT_ALLOWED);
         }
         Params params = call.params();
         String id = params.get(ID);

@@ -197,8 +197,7 @@ final class ConfigBatches {
             if (e.code() != ErrorCode.FORBIDDEN || keys.stream().allMatch(policy.readableEntries(call.caller()))) {
                 throw e;
             }
-            throw new RegistryException(
-                    ErrorCode.FORBIDDEN, AccessPolicy.lacks(call.caller(), rule, "an entry that you may not read"));
+            throw AccessPolicy.lacks(call.caller(), rule, "an entry that you may not read");
         }
     }
 
@@ -206,10 +205,7 @@ final class ConfigBatches {
     static void authorize(AccessPolicy policy, HttpCall call, Rule rule, Collection<ConfigKey> keys) {
         Function<Resource, AccessPolicy.Decision> access = policy.decideEach(AccessGuard.attempt(rule, call), rule);
         for (ConfigKey key : keys) {
-            String refusal = access.apply(Resource.of(key)).refusal();
-            if (refusal != null) {
-                throw new RegistryException(ErrorCode.FORBIDDEN, refusal);
-            }
+            access.apply(Resource.of(key)).require();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.registry.api.error.RegistryException;
 import io.registry.server.auth.AccessPolicy;
 import io.registry.server.codec.UntrustedText;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.Fault;
 import io.registry.server.http.AuthFilter;
 import io.registry.server.http.CallListener;
 import io.registry.server.http.Dialect;
@@ -128,7 +129,7 @@ public final class ApiServlet extends HttpServlet {
 
     private static Response failed(Exchange exchange, Throwable cause) {
         if (cause instanceof RegistryException refusal) {
-            return exchange.dialect().error(refusal.code(), refusal.getMessage());
+            return exchange.dialect().error(refusal);
         }
         log.error("request failed, answered with 500: {}", exchange.path, cause);
         return exchange.dialect().error(ErrorCode.INTERNAL, "server error");
@@ -148,7 +149,7 @@ public final class ApiServlet extends HttpServlet {
         } catch (RejectedRequest e) {
             return e.response();
         } catch (RegistryException e) {
-            return exchange.dialect().error(e.code(), e.getMessage());
+            return exchange.dialect().error(e);
         } catch (IOException e) {
             UnreadBodies.giveUp(exchange.request, exchange.servlet);
             log.warn("request aborted: {} {} cause={}", method, exchange.path, e.toString());
@@ -315,9 +316,10 @@ public final class ApiServlet extends HttpServlet {
         } catch (RejectedRequest e) {
             return e.response();
         } catch (RegistryException e) {
-            return e.code() == ErrorCode.FORBIDDEN
+            Response error = e.code() == ErrorCode.FORBIDDEN
                     ? exchange.denied(true, String.valueOf(e.getMessage()))
                     : dialect.error(e.code(), explained(exchange, call, e));
+            return error.because(Fault.of(e));
         } catch (RuntimeException e) {
             log.error("request failed, answered with 500: {} {}", method, exchange.path, e);
             return dialect.error(ErrorCode.INTERNAL, "server error");
@@ -364,7 +366,8 @@ public final class ApiServlet extends HttpServlet {
         AccessPolicy.Decision decision = auth.decide(route.access(), call);
         String why = decision.refusal();
         if (why != null) {
-            throw new RejectedRequest(exchange.denied(decision.principal().isKnown(), why));
+            throw new RejectedRequest(
+                    exchange.denied(decision.principal().isKnown(), why).because(decision.fault()));
         }
         return call.by(decision.principal());
     }

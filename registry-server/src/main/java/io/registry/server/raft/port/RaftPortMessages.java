@@ -9,6 +9,7 @@ import io.registry.distro.model.NodeId;
 import io.registry.server.codec.DecodeException;
 import io.registry.server.codec.Messages;
 import io.registry.server.core.member.ClusterMember;
+import io.registry.server.core.model.Fault;
 import io.registry.server.schema.PeerProto;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,15 +87,15 @@ public final class RaftPortMessages {
      * @param code the name of an error code; empty on success
      * @param notTaken whether the request certainly had no effect, so that a retry is safe
      */
-    public record Outcome(long index, String code, String message, boolean notTaken) {
+    public record Outcome(long index, String code, String message, String fault, boolean notTaken) {
 
         public static Outcome done(long index) {
-            return new Outcome(index, "", "", false);
+            return new Outcome(index, "", "", "", false);
         }
 
         public static Outcome refused(RegistryException refusal) {
             String message = String.valueOf(refusal.getMessage());
-            return new Outcome(0, refusal.code().name(), message, Refusal.isNotTaken(refusal));
+            return new Outcome(0, refusal.code().name(), message, Fault.of(refusal), Refusal.isNotTaken(refusal));
         }
     }
 
@@ -209,6 +210,7 @@ public final class RaftPortMessages {
                     .setIndex(outcome.index())
                     .setCode(outcome.code())
                     .setMessage(outcome.message())
+                    .setFault(outcome.fault())
                     .setNotTaken(outcome.notTaken()));
         }
         return out.build().toByteArray();
@@ -216,7 +218,8 @@ public final class RaftPortMessages {
 
     public static List<Outcome> outcomes(byte[] bytes) throws IOException {
         return parse(PeerProto.Outcomes.parser(), bytes).getOutcomeList().stream()
-                .map(each -> new Outcome(each.getIndex(), each.getCode(), each.getMessage(), each.getNotTaken()))
+                .map(each -> new Outcome(
+                        each.getIndex(), each.getCode(), each.getMessage(), each.getFault(), each.getNotTaken()))
                 .toList();
     }
 

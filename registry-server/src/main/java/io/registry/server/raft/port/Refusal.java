@@ -3,6 +3,7 @@ package io.registry.server.raft.port;
 import io.registry.api.error.ErrorCode;
 import io.registry.api.error.RegistryException;
 import io.registry.server.core.event.Failures;
+import io.registry.server.core.model.Fault;
 import io.registry.server.raft.disk.UnusableLogException;
 import java.io.IOException;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -58,7 +59,7 @@ public final class Refusal {
 
     /** There is no leader, and the change was not accepted. */
     public static RegistryException noLeader() {
-        return new RegistryException(ErrorCode.NO_LEADER, NOT_TAKEN);
+        return Fault.NOT_WRITTEN.error(ErrorCode.NO_LEADER, NOT_TAKEN);
     }
 
     /** Distinguishes {@link #noLeader()} from {@link #unknown()}, which has the same code. */
@@ -68,7 +69,7 @@ public final class Refusal {
 
     /** The request timed out, and the change may still commit. */
     public static RegistryException unknown() {
-        return new RegistryException(
+        return Fault.MAYBE_WRITTEN.error(
                 ErrorCode.NO_LEADER,
                 "no leader: a majority of the members has not answered in time; the change may still be committed");
     }
@@ -101,7 +102,7 @@ public final class Refusal {
 
     /** The command was committed, but this member received it inside a snapshot. */
     public static RegistryException resultUnknown() {
-        return new RegistryException(
+        return Fault.MAYBE_WRITTEN.error(
                 ErrorCode.NO_LEADER,
                 "the change was committed while this member was catching up, so it cannot tell whether it took effect");
     }

@@ -58,7 +58,8 @@ class RaftPortMessagesTest {
     @Test
     void outcomesKeepTheirBytes() throws IOException {
         var outcomes = List.of(
-                RaftPortMessages.Outcome.done(300), new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", true));
+                RaftPortMessages.Outcome.done(300),
+                new RaftPortMessages.Outcome(0, "NO_LEADER", "no leader", "not-written", true));
 
         assertThat(RaftPortMessages.outcomes(
                         Golden.verified("raft.outcomes", RaftPortMessages.encodeOutcomes(outcomes))))
